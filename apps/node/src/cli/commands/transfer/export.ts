@@ -9,7 +9,7 @@ import { writeCount } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { createCountLine } from "../../progress.ts";
 import { isStandardOutput, writeOutput } from "../backup/output-file.ts";
-import { emptyExport, isPipe } from "./pipe.ts";
+import { continuedEnd, emptyExport, incompleteField } from "./markers.ts";
 import { pluralize } from "../../../base/text.ts";
 
 interface ExportFlags {
@@ -25,12 +25,6 @@ const EXPORT: CommandKind = { effect: "read", timeoutMs: 30_000 };
 
 /** Lines are written in batches of about this length. */
 const batchChars = 64 * 1024;
-
-/**
- * The terminator of every line. Each batch defers its last terminator to the next batch, so that the output of a killed
- * export is invalid JSON instead of silently incomplete.
- */
-const lineEnd = "}\n";
 
 /** `quorate export [FILE]`. */
 export function exportCommand(shell: Shell): Command {
@@ -77,22 +71,20 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
   const { shell } = session;
   const line = createCountLine(shell, "exported", "keys");
   let count = 0;
-  let withheld = "";
   try {
     await writeOutput(shell, output, flags, async (target) => {
-      let batch = "";
-      for await (const text of generateExportLines(session, flags)) {
-        batch += text;
-        count++;
+      // The end of a line depends on whether another follows, so it is written with the next.
+      let [batch, last] = ["", ""];
+      for await (const text of generateRecords(session, flags)) {
+        if (count++ > 0) batch += `${last.slice(0, -1)}${continuedEnd}\n`;
+        last = text;
         if (batch.length < batchChars) continue;
-        await target.write(Buffer.from(batch.slice(0, -lineEnd.length)));
-        batch = withheld = lineEnd;
+        await target.write(Buffer.from(batch));
+        batch = "";
         // Progress would garble lines that go to the same terminal.
         if (output !== "-" || shell.stdout.isTTY !== true) line.show(count);
       }
-      await target.write(
-        Buffer.from(count === 0 && output === "-" && isPipe(shell.stdout.raw ?? shell.stdout) ? emptyExport : batch),
-      );
+      await target.write(Buffer.from(count === 0 ? emptyExport : `${batch}${last}\n`));
     });
     return count;
   } catch (error) {
@@ -101,15 +93,14 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
       return undefined;
     }
     // Append a failure marker, so that an import can report why its input is incomplete.
-    const { incompleteField } = await import("./formats.ts");
-    if (output === "-" && shell.stdout.isTTY !== true) shell.stdout.write(`${withheld}{"${incompleteField}":true}\n`);
+    if (output === "-" && shell.stdout.isTTY !== true) shell.stdout.write(`{"${incompleteField}":true}\n`);
     throw error;
   } finally {
     line.finish();
   }
 }
 
-async function* generateExportLines(
+async function* generateRecords(
   { client, shell, timeoutMs }: Session,
   flags: ExportFlags,
 ): AsyncGenerator<string, void> {
@@ -126,6 +117,7 @@ async function* generateExportLines(
     client.list({ prefix, snapshot, withTtl, timeoutMs, ...progress }),
   );
   for await (const { key, value, ttlMs } of entries) {
-    yield `${JSON.stringify({ key, ...encodeValueForJson(value), ttlMs })}\n`;
+    const expiresAt = ttlMs && new Date(Date.now() + ttlMs);
+    yield JSON.stringify({ key, ...encodeValueForJson(value), ttlMs, expiresAt });
   }
 }

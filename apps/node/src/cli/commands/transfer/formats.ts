@@ -1,4 +1,5 @@
 import { findLossyJson, ttlMsMax } from "@quorate/services/values";
+import { continuedEnd, incompleteField } from "./markers.ts";
 import { BadRecord, type JsonRecord, type Position } from "./json-records.ts";
 import { describeType } from "../../../base/text.ts";
 
@@ -11,6 +12,8 @@ export interface SourceEntry {
   readonly key: Buffer;
   readonly value: Buffer;
   readonly ttlMs?: number;
+  /** When that TTL ends, by the wall clock. */
+  readonly expiresAtMs?: number;
   /** The ID of the key's etcd lease, in hexadecimal as etcdctl takes it. */
   readonly etcdLease?: string;
   /** The key's Consul flags in decimal, unless they are 0. */
@@ -20,19 +23,18 @@ export interface SourceEntry {
 type Fields = Readonly<Record<string, unknown>>;
 
 const fieldNames: Readonly<Record<Format, readonly string[]>> = {
-  jsonl: ["key", "value", "valueBase64", "ttlMs"],
+  jsonl: ["key", "value", "valueBase64", "ttlMs", "expiresAt"],
   etcd: ["key", "value", "create_revision", "mod_revision", "version", "lease"],
   consul: ["key", "value", "flags", "namespace", "partition"],
 };
-
-/** The only field of the line that a failed export appends to its output. */
-export const incompleteField = "exportFailed";
 
 /** Converts JSON records to entries. Unless a format is given, the first record determines it. */
 export class EntryReader {
   format: Format | undefined;
   /** Whether the last etcd response says that its range has more keys. */
   isPartial = false;
+  /** The position of the last record, if it says that another one follows. */
+  continuedAt: Position | undefined;
   /** Whether any entry so far has a value that is not empty. */
   hasValues = false;
 
@@ -64,6 +66,8 @@ export class EntryReader {
     }
     const lossy = findLossyJson(record.text);
     if (lossy !== undefined) throw new BadRecord(position, `the entry ${lossy.slice(0, 200)}`);
+    const isContinued = format === "jsonl" && record.text.endsWith(continuedEnd) && !record.text.includes("\n");
+    this.continuedAt = isContinued ? position : undefined;
     this.hasValues ||= Boolean(fields["value"]);
     if (!isEnvelope) return entryReaders[format](fields, record);
     const kvs = fields["kvs"] ?? [];
@@ -91,7 +95,7 @@ function detectFormat({ container, position }: JsonRecord, fields: Fields): Form
 
 const entryReaders: Readonly<Record<Format, (fields: Fields, record: JsonRecord) => SourceEntry>> = {
   jsonl(fields, { position }) {
-    const { key, value, valueBase64, ttlMs } = fields;
+    const { key, value, valueBase64, ttlMs, expiresAt = null } = fields;
     if ((value === undefined) === (valueBase64 === undefined)) {
       throw new BadRecord(position, 'an entry must have exactly one of "value" and "valueBase64"');
     }
@@ -103,9 +107,20 @@ const entryReaders: Readonly<Record<Format, (fields: Fields, record: JsonRecord)
           ? readBase64Field(position, "valueBase64", valueBase64)
           : readUtf8Field(position, "value", value),
     };
-    if (ttlMs === undefined || ttlMs === null) return entry;
+    if (ttlMs === undefined || ttlMs === null) {
+      if (expiresAt === null) return entry;
+      throw new BadRecord(
+        position,
+        'an entry with "expiresAt" must have "ttlMs"',
+        "remove both to make the key permanent",
+      );
+    }
     if (typeof ttlMs === "number" && Number.isInteger(ttlMs) && ttlMs >= 1 && ttlMs <= ttlMsMax) {
-      return { ...entry, ttlMs };
+      return {
+        ...entry,
+        ttlMs,
+        ...(expiresAt !== null && { expiresAtMs: readTimeField(position, "expiresAt", expiresAt) }),
+      };
     }
     const got = JSON.stringify(ttlMs).slice(0, 80);
     throw new BadRecord(position, `"ttlMs" must be an integer from 1 to ${ttlMsMax} (24h), got ${got}`);
@@ -131,6 +146,15 @@ function readUtf8Field(position: Position, name: string, text: unknown): Buffer 
   if (typeof text !== "string") throw wrongTypeError(position, name, "a string", text);
   if (!text.isWellFormed()) throw new BadRecord(position, `"${name}" contains an unpaired surrogate`);
   return Buffer.from(text);
+}
+
+function readTimeField(position: Position, name: string, text: unknown): number {
+  const time = new Date(typeof text === "string" ? text : Number.NaN);
+  // Only a round trip detects a missing time zone, or a day that does not exist.
+  const canonical = time.toJSON() as string | null;
+  if (canonical !== null && [canonical, canonical.replace(".000", "")].includes(text as string)) return time.getTime();
+  const got = JSON.stringify(text).slice(0, 80);
+  throw new BadRecord(position, `"${name}" must be a UTC time such as "2027-01-31T12:00:00Z", got ${got}`);
 }
 
 function readBase64Field(position: Position, name: string, text: unknown): Buffer {

@@ -16,6 +16,7 @@ const labels: Readonly<Record<keyof Counts, string>> = {
   written: "written",
   unchanged: "already present with the same value",
   skippedExisting: "skipped (key exists)",
+  skippedExpired: "skipped (expired)",
   skippedInvalid: "skipped (invalid)",
   skippedLeased: "skipped (etcd lease)",
   outsidePrefix: "outside --prefix",
@@ -59,7 +60,10 @@ export function importCommand(shell: Shell): Command {
       parseLeasePolicyArgument,
     )
     .option("--ignore-consul-flags", "import keys that have nonzero Consul flags, without the flags")
-    .option("--allow-partial", "accept the output of etcdctl with --limit, or with only empty values")
+    .option(
+      "--allow-partial",
+      "accept empty input, part of an export, and the output of etcdctl with --limit or with only empty values",
+    )
     .option("--escape-keys", "percent-encode keys that are not valid UTF-8")
     .option("--skip-invalid", "skip and list entries whose key is invalid or under etcd/, or whose value is too large")
     .addOption(etcdKeysOption())

@@ -1,3 +1,5 @@
+import { randomUUID } from "node:crypto";
+import type { CallOptions, OnceOptions } from "@quorate/client";
 import { ExitCode } from "../../../base/exit-code.ts";
 import type { Session } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
@@ -11,8 +13,6 @@ import { type Excluded, type Write, quoteKey } from "./mapping.ts";
 import { type Page, toPages } from "./pages.ts";
 import { type ImportFlags, type Plan, RejectedRecord, validateInput } from "./validate.ts";
 
-const attemptsMax = 8;
-const retryPauseMs = 250;
 const perWrite = { tasksMax: 256, bytesOf: ({ value }: Write) => value.length };
 /** A write counts with the memory of a request, so that six full pages are in flight. */
 const perPage = { ...perWrite, bytesOf: ({ bytes, writes }: Page) => bytes + 11 * 1024 * writes.length };
@@ -46,6 +46,7 @@ class Importer {
     written: 0,
     unchanged: 0,
     skippedExisting: 0,
+    skippedExpired: 0,
     skippedInvalid: 0,
     skippedLeased: 0,
     outsidePrefix: 0,
@@ -103,30 +104,48 @@ class Importer {
     return forEachConcurrently(writes, perWrite, async (write) => count(await this.#compareWithStored(write)));
   }
 
-  /** Writes a page in one round. If that fails, as it does if one key exists, each write gets its own result. */
+  /** Writes a page in one round. If that is refused, as it is if one key exists, each write gets its own result. */
   async #storePage({ writes }: Page, { mayRead }: Plan, count: Count): Promise<void> {
-    const { client, shell, timeoutMs } = this.#session;
-    const deadline = shell.now() + timeoutMs;
+    const { client } = this.#session;
     const compare =
       this.#flags.ifExists === "overwrite" ? [] : writes.map(({ key }) => ({ key, absent: true }) as const);
     const puts = writes.map(({ key, value, ttlMs }) => ({ put: { key, value, ttlMs } }));
-    const isPossible = writes.length > 1 && (mayRead || compare.length === 0);
-    let isUncertain = false;
-    try {
-      // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
-      const request = { compare, then: puts };
-      const isWritten = isPossible && (await client.txn(request, { timeoutMs, signal: this.#interruption })).succeeded;
-      if (isWritten) return writes.forEach(() => count("written"));
-    } catch (error) {
-      isUncertain = isQuorateError(error) && error.outcome === "unknown";
-      if (!isQuorateError(error) || shell.now() >= deadline || this.#interruption?.aborted) {
-        if (isUncertain) this.#uncertain += writes.length;
-        throw error;
+    let hasExistingKey = false;
+    if (writes.length > 1 && (mayRead || compare.length === 0)) {
+      try {
+        // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
+        const { succeeded } = await this.#writeOnce(writes.length, (once) => client.txn({ compare, then: puts }, once));
+        if (succeeded) return writes.forEach(() => count("written"));
+        hasExistingKey = true;
+      } catch (error) {
+        if (!isQuorateError(error) || error.outcome !== "not-applied" || this.#interruption?.aborted) throw error;
       }
     }
-    await forEachConcurrently(writes, perWrite, async (write) =>
-      count(await this.#storeWithRetries(write, deadline, isUncertain)),
-    );
+    await forEachConcurrently(writes, perWrite, async (write) => {
+      // A read is cheaper than a refused write, which leaves an idempotency record.
+      const result = hasExistingKey ? await this.#predictResult(write) : "written";
+      count(result === "written" ? await this.#store(write) : result);
+    });
+  }
+
+  /**
+   * Sends a write of this many keys with an idempotency key. The client may then retry it, and a stalled node cannot
+   * apply its copy afterwards. If the outcome still is unknown, the import ends (R81).
+   */
+  async #writeOnce<Result>(
+    keys: number,
+    send: (options: CallOptions & OnceOptions) => Promise<Result>,
+  ): Promise<Result> {
+    try {
+      return await send({
+        idempotencyKey: randomUUID(),
+        timeoutMs: this.#session.timeoutMs,
+        signal: this.#interruption,
+      });
+    } catch (error) {
+      if (isQuorateError(error) && error.outcome === "unknown") this.#uncertain += keys;
+      throw error;
+    }
   }
 
   async #mayConflict({ total, commonPrefix }: Plan): Promise<boolean> {
@@ -175,48 +194,16 @@ class Importer {
     throw new RejectedRecord("KEY_EXISTS", write.position, message, existingKeyAdvice);
   }
 
-  /**
-   * Writes one key. The client never retries a write with an unknown outcome, but a retry is safe here because it
-   * stores the same value.
-   */
-  async #storeWithRetries(write: Write, deadline: number, wasSent: boolean): Promise<keyof Counts> {
-    const { shell } = this.#session;
-    let isUncertain = wasSent;
-    for (let attempt = 1; ; attempt++) {
-      try {
-        const result = await this.#tryStore(write);
-        return isUncertain && result !== "written" && (await this.#wasCreatedBy(write)) ? "written" : result;
-      } catch (error) {
-        const isUnknown = isQuorateError(error) && error.outcome === "unknown";
-        isUncertain ||= isUnknown;
-        const isTransient = isUnknown || (isQuorateError(error) && error.retryable);
-        if (!isTransient || attempt === attemptsMax || shell.now() >= deadline || this.#interruption?.aborted) {
-          if (isUncertain) this.#uncertain++;
-          throw error;
-        }
-        await shell.pause(retryPauseMs);
-      }
-    }
-  }
-
-  /**
-   * Whether the key has version 1 and this write's value, as if this write had created it. An earlier write of the same
-   * value is indistinguishable.
-   */
-  async #wasCreatedBy({ key, value }: Write): Promise<boolean> {
-    const { client, timeoutMs } = this.#session;
-    const stored = await client.get(key, { timeoutMs });
-    return stored?.version === 1 && value.equals(stored.value);
-  }
-
-  async #tryStore(write: Write): Promise<keyof Counts> {
-    const { client, timeoutMs } = this.#session;
-    const { key, value, ttlMs } = write;
+  async #store(write: Write): Promise<keyof Counts> {
+    const { client } = this.#session;
+    // With an explicit expiry, the condition needs no read permission.
+    const { key, value, ttlMs = Number.POSITIVE_INFINITY } = write;
     const { ifExists } = this.#flags;
-    const options = { ifAbsent: ifExists !== "overwrite", ttlMs, timeoutMs, signal: this.#interruption };
     for (;;) {
       try {
-        await client.put(key, value, options);
+        await this.#writeOnce(1, (once) =>
+          client.put(key, value, { ifAbsent: ifExists !== "overwrite", ttlMs, ...once }),
+        );
         return "written";
       } catch (error) {
         if (!isQuorateError(error) || error.reason !== "KEY_EXISTS") throw error;

@@ -7,18 +7,15 @@ import { findTempDirectory } from "../../../base/temp-directory.ts";
 import { toBackupError } from "../../../backup/files.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
-import { isPipe } from "./pipe.ts";
+import { emptyExport } from "./markers.ts";
 
 const chunkBytes = 64 * 1024;
-
-const blankBytesMax = 16;
 
 /** Input that can be read more than once: an import validates all of it before the first write. */
 export interface Input {
   /** The file name, or "standard input". */
   readonly name: string;
-  readonly isPiped: boolean;
-  /** Whether the input has only a byte order mark or line endings, which a shell may add to empty output. */
+  /** Whether the input has only white space or a byte order mark, and is not the export of an empty range. */
   readonly isBlank: boolean;
   chunks(): AsyncIterable<Uint8Array>;
   close(): Promise<void>;
@@ -26,15 +23,11 @@ export interface Input {
 
 /** Opens a file, or standard input for "-". A pipe is first copied to a temporary file. */
 export async function openInput(file: string, stdin: Shell["stdin"]): Promise<Input> {
-  if (file === "-") return await createInput("standard input", isPipe(stdin), await spoolToTempFile(stdin));
+  if (file === "-") return await createInput("standard input", await spoolToTempFile(stdin));
   try {
     const handle = await open(file);
     const stats = await handle.stat();
-    return await createInput(
-      file,
-      stats.isFIFO(),
-      stats.isFile() ? handle : await spoolToTempFile(handle.createReadStream()),
-    );
+    return await createInput(file, stats.isFile() ? handle : await spoolToTempFile(handle.createReadStream()));
   } catch (error) {
     // `consul kv import` takes @FILE.
     if (file.startsWith("@") && (error as NodeJS.ErrnoException).code === "ENOENT") {
@@ -44,15 +37,13 @@ export async function openInput(file: string, stdin: Shell["stdin"]): Promise<In
   }
 }
 
-async function createInput(name: string, isPiped: boolean, handle: FileHandle): Promise<Input> {
+async function createInput(name: string, handle: FileHandle): Promise<Input> {
   const opened = await handle.stat();
-  const { buffer: start } = await handle.read({ buffer: Buffer.alloc(blankBytesMax), position: 0 });
-  const text =
-    opened.size <= blankBytesMax ? tryOrUndefined(() => decodeText(start.subarray(0, opened.size))) : undefined;
+  const { buffer: start } = await handle.read({ buffer: Buffer.alloc(chunkBytes), position: 0 });
+  const text = opened.size <= chunkBytes ? tryOrUndefined(() => decodeText(start.subarray(0, opened.size))) : undefined;
   return {
     name,
-    isPiped,
-    isBlank: text !== undefined && /^[\r\n]*$/.test(text),
+    isBlank: text !== undefined && text !== emptyExport && text.trim() === "",
     async *chunks() {
       for (let position = 0; ;) {
         const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(chunkBytes), position });

@@ -26,7 +26,7 @@ export interface Write {
 
 /** An entry that the flags exclude. The kind is its counter in the summary. */
 export type Excluded =
-  | { readonly kind: "outsidePrefix" | "skippedLeased" }
+  | { readonly kind: "outsidePrefix" | "skippedLeased" | "skippedExpired" }
   | { readonly kind: "skippedInvalid"; readonly position: Position; readonly problem: string };
 
 /** Maps an entry to a write. Throws {@link BadRecord} if data would be lost and no flag allows that. */
@@ -35,6 +35,9 @@ export function mapEntry(entry: SourceEntry, flags: MappingFlags, valueBytesMax:
   const bytes = applyPrefixFlags(entry.key, flags);
   if (bytes === undefined) return { kind: "outsidePrefix" };
   if (etcdLease !== undefined && flags.etcdLeases === "skip") return { kind: "skippedLeased" };
+  const leftMs = timeLeftOf(entry, Date.now());
+  // A list reports 1 ms for a key that has expired.
+  if (entry.expiresAtMs !== undefined && (leftMs as number) <= 1) return { kind: "skippedExpired" };
   const skipOrReject = (problem: string, remedy: string): Excluded => {
     if (flags.skipInvalid === true) return { kind: "skippedInvalid", position, problem };
     throw new BadRecord(position, problem, `${remedy}, or pass --skip-invalid to skip such entries`);
@@ -66,8 +69,13 @@ export function mapEntry(entry: SourceEntry, flags: MappingFlags, valueBytesMax:
     const problem = `key ${quoteKey(key)} has Consul flags ${consulFlags}, which quorate cannot store`;
     throw new BadRecord(position, problem, "pass --ignore-consul-flags to import the values without their flags");
   }
-  const ttlMs = etcdLease !== undefined && typeof flags.etcdLeases === "number" ? flags.etcdLeases : entry.ttlMs;
+  const ttlMs = etcdLease !== undefined && typeof flags.etcdLeases === "number" ? flags.etcdLeases : leftMs;
   return { kind: "write", position, key, value, ttlMs: ttlMs && Math.max(ttlMs, ttlMsMin) };
+}
+
+/** A clock that is behind that of the export adds no time. */
+function timeLeftOf({ ttlMs, expiresAtMs }: SourceEntry, wallMs: number): number | undefined {
+  return ttlMs === undefined || expiresAtMs === undefined ? ttlMs : Math.min(ttlMs, expiresAtMs - wallMs);
 }
 
 /** Quotes a key for a message. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { type Client, type ListOptions, connect } from "@quorate/client";
-import { hangMs } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it } from "vitest";
 import { addAdministrator, createTestNodes } from "../../../embedded/cluster.test-support.ts";
 import { type CliRunOptions, type CliRunResult, createClientError, runCli } from "../../fake-cluster.test-support.ts";
@@ -69,7 +69,7 @@ describe("quorate export", () => {
     const exported = await run(["export", file, "--prefix", "a/", ...flags]);
     expect([exported.code, exported.stdout]).toEqual([0, expect.stringContaining("5 keys")]);
     expect(readFileSync(file, "utf8")).toContain(
-      '{"key":"a/binary","valueBase64":"/wA="}\n{"key":"a/empty","value":""}\n',
+      '{"key":"a/binary","valueBase64":"/wA="\t}\n{"key":"a/empty","value":""\t}\n',
     );
     expect((await run(["import", file, "--prefix", "a/", "--dest-prefix", "b/"])).code).toBe(0);
     expect(await readStoredKeys({ prefix: "b/" })).toEqual({
@@ -94,7 +94,7 @@ describe("quorate export", () => {
   it("replaces a file only with --overwrite", async () => {
     writeFileSync(file, "old");
     expect([(await run(["export", file])).code, readFileSync(file, "utf8")]).toEqual([4, "old"]);
-    expect([(await run(["export", file, "--overwrite"])).code, readFileSync(file, "utf8")]).toEqual([0, ""]);
+    expect([(await run(["export", file, "--overwrite"])).code, readFileSync(file, "utf8")]).toEqual([0, " "]);
   });
 
   it("leaves no file after a failure, and marks standard output so that an import rejects it", async () => {
@@ -106,31 +106,62 @@ describe("quorate export", () => {
     expect([(await run(["export", file], "", failing)).code, existsSync(file)]).toEqual([5, false]);
     const { code, stdout } = await run(["export"], "", failing);
     const imported = await run(["import", "-"], stdout);
-    expect([code, imported.code, imported.stderr]).toEqual([5, 3, expect.stringMatching(/line 2: .*incomplete/)]);
+    expect([code, imported.code, imported.stderr]).toEqual([5, 3, expect.stringMatching(/line 1: .*incomplete/)]);
   });
 
-  it("ends every partial write in the middle of a line, so that an import rejects the output of a killed export", async () => {
-    for (let index = 0; index < 40; index++) await client.put(`k${index}`, "v".repeat(valueBytesMax));
-    const writes: Buffer[] = [];
-    const { stdout } = await run(["export"], "", { writes });
-    expect(writes.length).toBeGreaterThan(2);
-    for (let count = 1; count < writes.length; count++) {
-      const { code, stderr } = await run(["import", "-"], writes.slice(0, count).join(""));
-      expect([code, stderr]).toEqual([3, expect.stringContaining("the input ends inside")]);
+  it("marks its lines, so that an import rejects an export that is cut off at any byte", async () => {
+    await client.put("a", "1");
+    await client.put("b", "2");
+    const { stdout } = await run(["export"]);
+    for (let length = 0; length < stdout.length - 1; length++) {
+      const { code, stderr } = await run(["import", "-", "--dest-prefix", "new/"], stdout.slice(0, length));
+      expect([code, stderr]).toEqual([3, expect.stringMatching(/is empty|is truncated/)]);
     }
-    expect(await importJson(stdout)).toMatchObject({ unchanged: 40 });
+    expect(await importJson(stdout)).toMatchObject({ unchanged: 2 });
+    expect(await importJson(stdout.split("\n")[0] ?? "", "--allow-partial")).toMatchObject({ unchanged: 1 });
+  });
+
+  it("records when a TTL ends, however long the reader of the earlier entries takes (R80)", async () => {
+    await client.put("a", "1");
+    await client.put("b", "2", { ttlMs: hour });
+    const endsByMs = Date.now() + hour;
+    const entries = client.list({ withTtl: true });
+    await entries.next();
+    const pausedAtMs = performance.now();
+    await eventually(() => expect(performance.now() - pausedAtMs).toBeGreaterThan(200));
+    expect((await entries.next()).value?.ttlMs).toBeLessThanOrEqual(hour - 200);
+    const { expiresAt } = JSON.parse((await run(["export", "--prefix", "b"])).stdout) as { expiresAt: string };
+    expect(Math.abs(Date.parse(expiresAt) - endsByMs)).toBeLessThan(hangMs);
   });
 });
 
 describe("quorate import", () => {
-  it.each(["", "\n", "\ufeff\r\n"])(
-    "rejects piped input that contains only %j, which is what a failed export leaves",
-    async (input) => {
-      const { code, stderr } = await run(["import", "-"], input);
-      expect([code, stderr]).toEqual([3, expect.stringMatching(/standard input is empty.*--format jsonl/s)]);
-      expect(await importJson(input, "--format", "jsonl")).toMatchObject({ written: 0 });
-    },
-  );
+  it.each(["", "\n", " \n", "\ufeff\r\n"])("rejects input of only %j, which a failed export leaves", async (input) => {
+    writeFileSync(file, input);
+    for (const source of ["-", file]) {
+      for (const flags of [[], ...["jsonl", "etcd", "consul"].map((format) => ["--format", format])]) {
+        const { code, stderr } = await run(["import", source, ...flags], input);
+        expect([code, stderr]).toEqual([3, expect.stringMatching(/is empty.*--allow-partial/s)]);
+      }
+    }
+    expect(await importJson(input, "--allow-partial")).toMatchObject({ written: 0 });
+  });
+
+  it("gives a key the time until its expiresAt, and skips it if that has passed (R80)", async () => {
+    const inHours = (hours: number): string => new Date(Date.now() + hours * hour).toISOString();
+    const input = toJsonLines(
+      { key: "aged", value: "v", ttlMs: 5 * hour, expiresAt: inHours(2) },
+      { key: "expired", value: "v", ttlMs: 5 * hour, expiresAt: "2020-01-01T00:00:00Z" },
+      { key: "from a fast clock", value: "v", ttlMs: 5 * hour, expiresAt: inHours(9) },
+      { key: "undated", value: "v", ttlMs: 5 * hour },
+    );
+    expect(await importJson(input)).toMatchObject({ written: 3, skippedExpired: 1 });
+    expect(await readStoredKeys()).toEqual({ aged: "v 2h", "from a fast clock": "v 5h", undated: "v 5h" });
+    for (const expiresAt of [1, "soon", "2999-02-30T00:00:00Z", "2999-01-01T00:00:00"]) {
+      const { code, stderr } = await run(["import", "-"], toJsonLines({ key: "k", value: "", ttlMs: 1, expiresAt }));
+      expect([code, stderr]).toEqual([3, expect.stringContaining("must be a UTC time")]);
+    }
+  });
 
   it("accepts the export of an empty range from quorate, Consul and etcd", async () => {
     for (const input of [(await run(["export"])).stdout, "[]\n", '{"header":{"revision":1}}\n']) {
@@ -138,7 +169,6 @@ describe("quorate import", () => {
     }
     await run(["export", file]);
     expect(await run(["import", file])).toMatchObject({ code: 0, stderr: expect.stringContaining("no keys") });
-    expect((await run(["import", file, "--format", "consul"])).code).toBe(3);
   });
 
   it.each([
@@ -281,53 +311,53 @@ describe("quorate import", () => {
     }));
     const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numberedEntries(300), counting);
     expect(JSON.parse(stdout)).toMatchObject({ written: 299, skippedExisting: 1 });
-    expect([pages, singles.length, singles[0]]).toEqual([[128, 128, 44], 128, "k1128"]);
+    expect([pages, singles.length, singles[0]]).toEqual([[128, 128, 44], 127, "k1128"]);
   });
 
-  it.each([true, false])("counts the keys of a page with an unknown outcome once (applied: %s)", async (isApplied) => {
-    const lossy = withClientOverrides((real) => ({
-      async txn(...args) {
-        if (isApplied) await real.txn(...args);
-        throw createClientError("OUTCOME_UNKNOWN", "unknown", 14);
+  it.each([
+    ["fail", 1],
+    ["fail", 3],
+    ["skip", 1],
+    ["skip", 3],
+    ["overwrite", 1],
+    ["overwrite", 3],
+  ])("with --if-exists %s, a late copy of a write of %i keys changes nothing (R81)", async (mode, keys) => {
+    const copies: (() => Promise<unknown>)[] = [];
+    const copying = withClientOverrides((real) => ({
+      txn: (request, options) => (copies.push(() => client.txn(request, options)), real.txn(request, options)),
+      put(key, value, options) {
+        if (options?.ifRevision === undefined) copies.push(() => client.put(key, value, options));
+        return real.put(key, value, options);
       },
     }));
-    const { stdout } = await run(["import", "-", "-w", "json"], numberedEntries(3), lossy);
-    expect(JSON.parse(stdout)).toMatchObject({ written: 3, unchanged: 0 });
-    expect(Object.keys(await readStoredKeys())).toHaveLength(3);
+    expect((await run(["import", "-", "--if-exists", mode], numberedEntries(keys), copying)).code).toBe(0);
+    await client.deletePrefix("k");
+    for (const copy of copies) await copy();
+    expect([copies.length, await readStoredKeys()]).toEqual([1, {}]);
   });
 
-  it("retries writes whose outcome is unknown, whether or not they were applied", async () => {
-    const attempted = new Set<string>();
+  it.each([1, 3])("ends if the outcome of a write of %i keys remains unknown (R81)", async (keys) => {
+    let writes = 0;
+    const lose = () => (writes++, Promise.reject(createClientError("OUTCOME_UNKNOWN", "unknown", 14)));
     const lossy = withClientOverrides((real) => ({
-      txn: () => Promise.reject(createClientError("OVERLOADED", "not-applied", 8)),
-      async put(...args) {
-        const [key, , options] = args;
-        if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
-        attempted.add(key);
-        if (key === "k1000") await real.put(...args);
-        throw createClientError("OUTCOME_UNKNOWN", "unknown", 14);
-      },
+      txn: lose,
+      put: (key, value, options) => (options?.ifRevision === undefined ? lose() : real.put(key, value, options)),
     }));
-    const { code, stdout } = await run(["import", "-", "-w", "json"], numberedEntries(2), lossy);
-    expect([code, JSON.parse(stdout), attempted.size]).toMatchObject([0, { written: 2 }, 2]);
-    expect(await readStoredKeys()).toEqual({ k1000: "v", k1001: "v" });
+    const { code, stderr } = await run(["import", "-"], numberedEntries(keys), lossy);
+    expect([code, writes, stderr]).toEqual([6, 1, expect.stringContaining(`possibly ${keys} more`)]);
   });
 
-  it("counts an existing key as skipped, although the first attempt had an unknown outcome", async () => {
+  it("skips existing keys for a user who may only write", async () => {
+    const root = await addAdministrator(client);
     await client.put("k1000", "old");
-    const attempted = new Set<string>();
-    const lossy = withClientOverrides((real) => ({
-      async put(...args) {
-        const [key, , options] = args;
-        if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
-        attempted.add(key);
-        if (key === "k1001") await real.put(...args);
-        throw createClientError("OUTCOME_UNKNOWN", "unknown", 14);
-      },
-    }));
-    const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numberedEntries(2), lossy);
-    expect(JSON.parse(stdout)).toMatchObject({ written: 1, skippedExisting: 1 });
-    expect(await readStoredKeys()).toEqual({ k1000: "old", k1001: "v" });
+    await client.auth.change({ addRole: "app" });
+    await client.auth.change({ grant: { role: "app", permission: { right: "write", on: "kv/k", prefix: true } } });
+    await client.auth.change({ addUser: "app" });
+    await client.auth.change({ giveRole: { user: "app", role: "app" } });
+    const { token = "" } = await client.auth.change({ addToken: "app" });
+    await run(["auth", "enable", "--token", root]);
+    const counts = await importJson(numberedEntries(2), "--if-exists", "skip", "--token", token);
+    expect(counts).toMatchObject({ written: 1, skippedExisting: 1 });
   });
 
   it("checks the user's permissions before writing, and before exporting", async () => {
@@ -352,7 +382,10 @@ describe("quorate import", () => {
     expect(refused.stderr).toContain("--prefix app/ for kv/app/*");
     expect((await run(["whoami", "--token", token])).stdout).toContain("kv/k*");
     for (const flag of ["--allow-partial", "--prefix=k"])
-      expect(await run(["export", "--token", token, flag])).toMatchObject({ code: 0, stdout: numberedEntries(2) });
+      expect(await run(["export", "--token", token, flag])).toMatchObject({
+        code: 0,
+        stdout: numberedEntries(2).replace("}", "\t}"),
+      });
   });
 });
 

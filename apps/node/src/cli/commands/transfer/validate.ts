@@ -42,7 +42,6 @@ export async function validateInput(
   flags: ImportFlags,
   onProgress: (count: number) => void,
 ): Promise<Plan> {
-  checkNotBlank(input, flags.format);
   const permissions = await fetchKeyPermissions(client);
   const isReading = flags.ifExists === "fail" || flags.dryRun === true;
   let valueBytesMax = valueBytesMaxOfAnyNode;
@@ -69,7 +68,7 @@ export async function validateInput(
     onProgress(stats.count);
   }
   const { count, largest, commonPrefix = "" } = stats;
-  if (flags.allowPartial !== true) checkComplete(reader, stats);
+  if (flags.allowPartial !== true) checkComplete(input, reader, stats);
   const limit = largest && (await findExceededLimit(client, largest));
   valueBytesMax = limit ?? valueBytesMax;
   // Strictly sorted keys need no duplicate check. If the node has a lower value size limit, the check still runs,
@@ -78,19 +77,18 @@ export async function validateInput(
   return { format: reader.format, total: count, commonPrefix, mayRead, writes };
 }
 
-/**
- * Rejects blank input unless it can be valid. etcdctl and Consul print JSON even for an empty range, but an empty file
- * may be the JSON Lines export of one.
- */
-function checkNotBlank({ name, isBlank, isPiped }: Input, format: Format | undefined): void {
-  if (!isBlank || format === "jsonl" || (format === undefined && !isPiped)) return;
-  const next = "check the command that exports the keys; if it succeeded and there are no keys, pass --format jsonl";
-  throw new InvalidInput(`${name} is empty, so the export has probably failed`, next);
-}
-
-/** etcdctl's flags can omit keys or values, and the import would look complete. */
-function checkComplete({ format, isPartial, hasValues }: EntryReader, { count }: WriteStats): void {
-  const next = "export again without that flag, or pass --allow-partial to import the input as it is";
+/** Rejects input that has lost keys or values, whose import would look complete. */
+function checkComplete({ name, isBlank }: Input, reader: EntryReader, { count }: WriteStats): void {
+  const { format, isPartial, continuedAt, hasValues } = reader;
+  const accept = "or pass --allow-partial to import the input as it is";
+  if (isBlank) {
+    throw new InvalidInput(`${name} is empty, so the export has probably failed`, `run the export again, ${accept}`);
+  }
+  if (continuedAt !== undefined) {
+    const message = "the input ends here, but the export had more keys, so it is truncated";
+    throw new BadRecord(continuedAt, message, `copy or export it again, ${accept}`);
+  }
+  const next = `export again without that flag, ${accept}`;
   if (isPartial) throw new InvalidInput("etcd's output was cut off by --limit, and the range has more keys", next);
   if (format === "etcd" && count > 0 && !hasValues)
     throw new InvalidInput("all values in etcd's output are empty, as they are with --keys-only", next);
