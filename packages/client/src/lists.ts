@@ -40,7 +40,7 @@ export interface ListOptions extends CallOptions {
 /** A listed key and its value. */
 export interface ListedEntry extends Entry {
   readonly key: string;
-  /** With `withTtl`: the milliseconds until the key's TTL or lease expires. Absent if the key has neither. */
+  /** With `withTtl`: the milliseconds until the key's TTL or lease expires, or 1 if it has since the snapshot. Absent if the key has neither. */
   readonly ttlMs?: number;
 }
 
@@ -64,11 +64,15 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
   requireBooleans({ withTtl });
   const pages = iteratePages(paging, (page) => fetchKeysPage(operator, { ...page, withTtl }, false, options));
   for await (const entries of pages) {
+    const receivedAtMs = operator.platform.now();
     for (const { key, value, revision, version, ttlMs } of entries) {
       // Copy the value: a view would keep the whole received frame in memory. Each copy has its own ArrayBuffer, so
       // callers can wrap it in a typed array or transfer it to a worker.
       const entry = { key, value: new Uint8Array(value), revision, version };
-      yield ttlMs === undefined || ttlMs === 0 ? entry : { ...entry, ttlMs };
+      // The caller may have spent a long time on the earlier entries of the page.
+      yield ttlMs
+        ? { ...entry, ttlMs: Math.max(1, ttlMs - Math.floor(operator.platform.now() - receivedAtMs)) }
+        : entry;
     }
   }
 }

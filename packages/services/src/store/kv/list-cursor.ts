@@ -11,9 +11,6 @@ export interface ListCursor {
 /** The separators need no escaping in a URL or a shell. The previous release may pad a cursor with dashes. */
 const cursorPattern = /^(.*)~([^~]{0,100})~([\da-f]{8})-*$/s;
 
-/** The start of a list, for where the empty text would mean its end. */
-export const cursorAtStart: string = `~~${checksumOf("", "")}`;
-
 /** Any text without a matching checksum is a key. */
 export function parseCursor(text: string): ListCursor {
   const [, after = "", mark = "", checksum] = cursorPattern.exec(text) ?? [];
