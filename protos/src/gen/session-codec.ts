@@ -1595,7 +1595,7 @@ export interface ListEntry {
   readonly value: Uint8Array;
   readonly revision: string;
   readonly version: number;
-  /** With `with_ttl`: the milliseconds until the key's TTL or lease expires, or 0 if it has neither. A node that does not support `with_ttl` leaves this unset. */
+  /** With `with_ttl`: the milliseconds until the key's TTL or lease expires, or 0 if it has neither. It is 1 if the key has expired since the snapshot. */
   readonly ttlMs?: number | undefined;
 }
 
