@@ -75,9 +75,15 @@ class StateStream {
     this.endpoint = endpoint;
   }
 
-  static open(this: void, endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<CallResult<StateStream>> {
+  static open(
+    this: void,
+    endpoint: Endpoint,
+    limitMs: number,
+    stop: AbortSignal,
+    limitMsMax: number,
+  ): Promise<CallResult<StateStream>> {
     const stream = new StateStream(endpoint);
-    return endpoint.waitUntilOpen(stream, limitMs, stop, (settle) => {
+    return endpoint.waitUntilOpen(stream, limitMs, stop, limitMsMax, (settle) => {
       stream.#call = endpoint.startBidiCall(path, {
         message(bytes) {
           stream.#unread = responseDeserialize(bytes);

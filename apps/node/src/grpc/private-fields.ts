@@ -13,6 +13,11 @@ export function takeOverInput(call: ServerInterceptingCallInterface): { stream: 
   return { stream, encoding: incomingEncoding };
 }
 
+/** Keeps grpc-js from replacing the status of a call with DEADLINE_EXCEEDED. */
+export function clearDeadline(call: ServerInterceptingCallInterface): void {
+  clearTimeout((call as unknown as { deadlineTimer?: NodeJS.Timeout }).deadlineTimer);
+}
+
 /** The HTTP/2 stream of the call that a handler receives. */
 export function streamOf(call: object): ServerHttp2Stream | undefined {
   return (call as { readonly call?: { readonly stream?: ServerHttp2Stream } }).call?.stream;

@@ -137,10 +137,11 @@ class BackupStream<Part extends Preamble> {
     endpoint: Endpoint,
     limitMs: number,
     signal: AbortSignal,
+    limitMsMax: number,
   ): Promise<CallResult<BackupStream<Part>>> {
     const stream = new BackupStream<Part>(endpoint);
     let isOpen = false;
-    return endpoint.waitUntilOpen(stream, limitMs, signal, (settle) => {
+    return endpoint.waitUntilOpen(stream, limitMs, signal, limitMsMax, (settle) => {
       stream.call = endpoint.startBidiCall(path, {
         message: (bytes) => {
           const part = responseDeserialize(bytes);

@@ -1,5 +1,5 @@
 import type { SessionFailure } from "@quorate/protos/contract";
-import { responseMarginMs } from "../limits.ts";
+import { responseMarginMs, silenceMs } from "../limits.ts";
 
 /** How a call ended: with status OK, before the server started it, or with an error from the server or the connection. */
 export type Ended = { readonly kind: "ok" } | { readonly kind: "unsent" } | SessionFailure;
@@ -31,6 +31,11 @@ export interface Call {
 /** Creates a failure that comes from the client or the connection, so it has no reason code and no outcome. */
 export function createFailure(code: number, message: string): SessionFailure {
   return { kind: "error", code, message, reason: "", outcome: "", metadata: {} };
+}
+
+/** When an attempt whose connection is still transferring data is checked again. */
+export function postponedDeadline(time: number, deadlineMax: number): number {
+  return Math.min(time + silenceMs, deadlineMax);
 }
 
 /** The timeout to send to a node: slightly shorter than the client's, so that the node's error arrives in time. */

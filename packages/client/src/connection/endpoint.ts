@@ -1,3 +1,4 @@
+import { slowLinkMs } from "@quorate/primitives";
 import { operatePath } from "@quorate/protos/calls";
 import type { SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
@@ -6,16 +7,19 @@ import { avoidForeignMs, avoidMs, reconnectMs, pingTimeoutMs, livenessValidMs } 
 import { type Platform, nodePlatform } from "../platform.ts";
 import { status } from "../status.ts";
 import { waitWithTimeout } from "../wait.ts";
-import { type Call, type CallEvents, createFailure, nodeTimeoutMs } from "./call.ts";
+import { type Call, type CallEvents, createFailure, nodeTimeoutMs, postponedDeadline } from "./call.ts";
 import { type ExpectedCluster, withClusterId } from "./expected-cluster.ts";
 import type { CallResult, Method } from "./method.ts";
-import { type CallFailure, CallbackCall } from "./session-call.ts";
+import { type CallFailure, CallbackCall, sizeOf } from "./session-call.ts";
 import { Session, type SessionEvents } from "./session.ts";
 import { traceHeadersOf } from "./tracing.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
 import { type OperationResponse, callUnary } from "./unary-call.ts";
 
-/** A node's URL, the connection to it, and the client's view of its health. */
+/**
+ * A node's URL, the connection to it, and the client's view of its health. An attempt ends after its `limitMs`, unless
+ * the connection is transferring data; it then continues up to its `limitMsMax`.
+ */
 export class Endpoint {
   readonly url: string;
   readonly platform: Platform;
@@ -54,6 +58,11 @@ export class Endpoint {
   /** The connection that new calls use, if there is one. */
   get current(): Connection | undefined {
     return this.connection;
+  }
+
+  /** Whether the node has sent a message since this time, or is in the middle of a transfer. */
+  isAliveSince(time: number): boolean {
+    return this.lastMessageAt > time || this.connection?.isTransferring === true;
   }
 
   /** Records a successful response. */
@@ -97,7 +106,7 @@ export class Endpoint {
 
   /** Whether the node belongs to this cluster and has responded recently, so that a write needs no liveness check. */
   isRecentlyVerified(time: number): boolean {
-    return this.isClusterVerified && time - this.lastMessageAt < livenessValidMs;
+    return this.isClusterVerified && this.isAliveSince(time - livenessValidMs);
   }
 
   /** Returns the open session if an operation may be sent without a liveness check first. */
@@ -117,15 +126,20 @@ export class Endpoint {
     kind: OperationKind,
     limitMs: number,
     signal: AbortSignal,
+    limitMsMax: number = limitMs,
   ): Promise<CallResult<OperationResponse>> {
     const { connection } = this;
     if (connection === undefined || this.retired || signal.aborted) return { kind: "unsent" };
-    const deadline = this.platform.now() + limitMs;
+    const startedAt = this.platform.now();
     if (this.hasSessions) {
-      const answer = await runSessionCall(this.getOrOpenSession(connection), operation, kind, limitMs, signal);
+      const session = this.getOrOpenSession(connection);
+      const answer = await runSessionCall(session, operation, kind, limitMs, signal, limitMsMax);
       if (answer.kind !== "unsupported") return answer;
     }
-    return callUnary(this, operation, deadline - this.platform.now(), signal);
+    const spentMs = this.platform.now() - startedAt;
+    // The node's timeout of a unary call also runs while the request is uploaded.
+    const unaryMs = Math.min(limitMs + slowLinkMs(sizeOf(operation)), limitMsMax);
+    return callUnary(this, operation, unaryMs - spentMs, signal, limitMsMax - spentMs);
   }
 
   /** Makes a unary call, which is cancelled when `limitMs` expires or the signal aborts. */
@@ -134,9 +148,11 @@ export class Endpoint {
     request: Request,
     limitMs: number,
     signal: AbortSignal,
+    limitMsMax: number = limitMs,
   ): Promise<CallResult<Response>> {
     const responses: Response[] = [];
-    const answer = await this.stream(method, request, limitMs, signal, (message) => responses.push(message));
+    const onMessage = (message: Response): void => void responses.push(message);
+    const answer = await this.stream(method, request, limitMs, signal, onMessage, limitMsMax);
     if (answer.kind !== "answered") return answer;
     const [response] = responses;
     if (response !== undefined) return { kind: "answered", response };
@@ -150,12 +166,13 @@ export class Endpoint {
     limitMs: number,
     signal: AbortSignal,
     onMessage: (message: Response) => void,
+    limitMsMax: number = limitMs,
   ): Promise<CallResult<undefined>> {
     const { connection } = this;
     if (connection === undefined || this.retired || signal.aborted) return Promise.resolve({ kind: "unsent" });
     return new Promise((resolve) => {
       const finish = (answer: CallResult<undefined>): void => {
-        this.platform.clear(timer);
+        cancelTimer();
         offAbort(signal, stop);
         resolve(answer);
       };
@@ -176,7 +193,7 @@ export class Endpoint {
         call.cancel();
       };
       const stop = (): void => abortCall("stopped");
-      const timer = this.platform.setTimeout(() => abortCall("late"), Math.max(0, limitMs));
+      const cancelTimer = this.startAttemptTimer(limitMs, limitMsMax, () => abortCall("late"));
       onAbort(signal, stop);
       call.write(requestSerialize(request));
       call.end();
@@ -191,17 +208,18 @@ export class Endpoint {
     stream: Stream,
     limitMs: number,
     signal: AbortSignal,
+    limitMsMax: number,
     start: (settle: (result: CallResult<Stream>) => void) => void,
   ): Promise<CallResult<Stream>> {
     return new Promise((resolve) => {
       const settle = (result: CallResult<Stream>): void => {
-        this.platform.clear(timer);
+        cancelTimer();
         offAbort(signal, stop);
         if (result.kind !== "answered") stream.close();
         resolve(result);
       };
       const stop = (): void => settle({ kind: "stopped", sent: true });
-      const timer = this.platform.setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
+      const cancelTimer = this.startAttemptTimer(limitMs, limitMsMax, () => settle({ kind: "late" }));
       onAbort(signal, stop);
       start(settle);
     });
@@ -229,6 +247,19 @@ export class Endpoint {
     this.connection?.retire();
   }
 
+  /** Returns a function that cancels the timer. */
+  private startAttemptTimer(limitMs: number, limitMsMax: number, onLate: () => void): () => void {
+    const { platform, connection } = this;
+    const deadlineMax = platform.now() + limitMsMax;
+    const check = (): void => {
+      const time = platform.now();
+      if (connection?.isTransferring !== true || time >= deadlineMax) onLate();
+      else timer = platform.setTimeout(check, postponedDeadline(time, deadlineMax) - time);
+    };
+    let timer = platform.setTimeout(check, Math.max(0, limitMs));
+    return () => platform.clear(timer);
+  }
+
   private open(): void {
     this.opening = this.transport.connect(this.url);
     void this.opening.ready.then((connection) => {
@@ -249,6 +280,8 @@ export class Endpoint {
    */
   private replaceIfUnresponsive(connection: Connection): void {
     if (this.cancelReplacement !== undefined || connection !== this.connection) return;
+    // The reply to a ping would wait behind the transfer.
+    if (connection.isTransferring === true) return;
     let replacement: ConnectAttempt | undefined;
     const timer = this.platform
       .setTimeout(() => {
@@ -256,7 +289,8 @@ export class Endpoint {
         void replacement.ready.then((next) => {
           if (this.cancelReplacement !== cancelReplacement) return next?.destroy();
           this.cancelReplacement = undefined;
-          if (next !== undefined) this.switchConnection(next);
+          if (connection.isTransferring === true) next?.destroy();
+          else if (next !== undefined) this.switchConnection(next);
         });
       }, pingTimeoutMs)
       .unref();
@@ -329,6 +363,7 @@ function runSessionCall(
   kind: OperationKind,
   limitMs: number,
   signal: AbortSignal,
+  limitMsMax: number,
 ): Promise<SessionCallResult> {
   return new Promise((resolve) => {
     const finish = (result: SessionCallResult): void => {
@@ -341,6 +376,6 @@ function runSessionCall(
     });
     const abort = (): void => session.stop(call);
     onAbort(signal, abort);
-    session.send(call, limitMs);
+    session.send(call, limitMs, limitMsMax);
   });
 }

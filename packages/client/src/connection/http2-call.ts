@@ -16,6 +16,8 @@ import { status } from "../status.ts";
 interface Http2CallEvents extends CallEvents {
   /** The response headers arrived. */
   responded(headers: IncomingHttpHeaders): void;
+  /** A part of a response has arrived, or the empty message by which a node acknowledges a part of a request. */
+  progressed(): void;
 }
 
 /** The gRPC status for an HTTP error from a proxy or other non-gRPC server. Codes and messages match grpc-js. */
@@ -111,7 +113,9 @@ export class Http2Call implements Call {
     if (this.httpStatus === undefined) this.earlyChunks.push(chunk);
     if (this.fault !== undefined || this.httpStatus !== 200) return;
     try {
-      for (const { message } of this.frames.push(chunk)) this.events.message(message);
+      const frames = this.frames.push(chunk);
+      if (this.frames.bufferedBytes > 0 || frames.at(-1)?.message.length === 0) this.events.progressed();
+      for (const { message } of frames) this.events.message(message);
     } catch (error) {
       this.fault = toError(error);
       this.cancel();

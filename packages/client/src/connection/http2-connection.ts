@@ -9,7 +9,7 @@ import { services } from "@quorate/protos/calls";
 import type { Call, CallEvents, Ended } from "./call.ts";
 import { Http2Call } from "./http2-call.ts";
 import { hostAndPortOf } from "../input/url.ts";
-import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs } from "../limits.ts";
+import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs, silenceMs } from "../limits.ts";
 import type { Encryption } from "../tls/renewal.ts";
 import { explainRejection, noTls, secure } from "../tls/secure.ts";
 import { timeoutHeader } from "./timeout-header.ts";
@@ -40,10 +40,14 @@ export class Http2Connection implements Connection {
   private calls = 0;
   private retired = false;
   private timer: NodeJS.Timeout | undefined;
+  private progressedAt: number = Number.NEGATIVE_INFINITY;
+  private readonly progressed = (): void => void (this.progressedAt = performance.now());
 
   private constructor(session: ClientHttp2Session, identity: Pick<Encryption, "token">) {
     this.session = session;
     this.identity = identity;
+    // A node pings while it receives a large request, or relays one. The sender's buffers hide that progress.
+    session.on("ping", this.progressed);
   }
 
   /**
@@ -134,6 +138,10 @@ export class Http2Connection implements Connection {
     return !this.session.closed && !this.session.destroyed;
   }
 
+  get isTransferring(): boolean {
+    return this.progressedAt > performance.now() - silenceMs;
+  }
+
   call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: CallMetadata): Call {
     // No caller waits for a watch of the members, so it keeps neither the process nor a retired connection alive.
     const isActive = path !== services.Cluster.MemberWatch.path;
@@ -156,7 +164,8 @@ export class Http2Connection implements Connection {
       ...timeoutHeader(timeoutMs),
       ...metadata,
     };
-    return new Http2Call(this.session, headers, { ...events, responded: onHeaders, ended: onEnded });
+    const { session, progressed } = this;
+    return new Http2Call(session, headers, { ...events, responded: onHeaders, progressed, ended: onEnded });
   }
 
   ping(onAlive: () => void): void {

@@ -17,5 +17,6 @@ export interface Callee {
     request: Request,
     limitMs: number,
     signal: AbortSignal,
+    limitMsMax?: number,
   ): Promise<CallResult<Response>>;
 }

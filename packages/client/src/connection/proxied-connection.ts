@@ -42,6 +42,11 @@ export class ProxiedConnection implements Connection {
     return this.#main.isOpen;
   }
 
+  get isTransferring(): boolean {
+    const connections = [this.#main, ...this.#spares.values().map(({ connection }) => connection)];
+    return connections.some((connection) => typeof connection === "object" && connection.isTransferring === true);
+  }
+
   call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: CallMetadata): Call {
     if (!blockingPaths.has(path)) return this.#main.call(path, timeoutMs, events, metadata);
     if (this.#blockingCalls < Math.floor(this.#streamsMax / 2)) {

@@ -25,6 +25,8 @@ export abstract class SessionCall {
   id = 0;
   beganAt = 0;
   deadline = 0;
+  /** How far a transfer on the connection may postpone `deadline`. */
+  deadlineMax = 0;
   /** Whether the request was written to the stream. */
   sent = false;
   /** Whether the call has expired or was cancelled. */

@@ -1,7 +1,7 @@
 import { WireWriter, elementsMax, elementsOf, operatePath, readResponses, writeRequest } from "@quorate/protos/calls";
 import type { ReceivedResponse, SessionAnswer, SessionFailure, SessionHeader } from "@quorate/protos/contract";
 import type { Platform, Timer } from "../platform.ts";
-import { createFailure, type Call, type CallEvents, type Ended, nodeTimeoutMs } from "./call.ts";
+import { createFailure, type Call, type CallEvents, type Ended, nodeTimeoutMs, postponedDeadline } from "./call.ts";
 import type { CallMetadata, Connection } from "./transport.ts";
 import {
   pingAfterMs,
@@ -95,13 +95,18 @@ export class Session {
     return this.state === "open";
   }
 
-  /** Queues a call that times out after `limitMs`. The call never completes synchronously. */
-  send(call: SessionCall, limitMs: number): void {
-    if (this.connection.isProxied && !this.reserveCapacity(call)) return this.moveToNextSession(call, limitMs);
+  /**
+   * Queues a call that times out after `limitMs`, or as late as `limitMsMax` while data keeps arriving. The call never
+   * completes synchronously.
+   */
+  send(call: SessionCall, limitMs: number, limitMsMax: number = limitMs): void {
+    if (this.connection.isProxied && !this.reserveCapacity(call))
+      return this.moveToNextSession(call, limitMs, limitMsMax);
     this.usedAt = this.platform.now();
     call.id = this.nextId++;
     call.beganAt = this.usedAt;
     call.deadline = this.usedAt + limitMs;
+    call.deadlineMax = this.usedAt + limitMsMax;
     this.calls.set(call.id, call);
     this.queue.push(call);
     this.livenessTimer ??= this.scheduleLivenessCheck();
@@ -140,6 +145,7 @@ export class Session {
       other.send(
         new CallbackCall(call.operation, call.kind, { onResponse, onFailure: () => {} }),
         call.deadline - time,
+        call.deadlineMax - time,
       );
     }
   }
@@ -168,11 +174,11 @@ export class Session {
     return true;
   }
 
-  private moveToNextSession(call: SessionCall, limitMs: number): void {
+  private moveToNextSession(call: SessionCall, limitMs: number, limitMsMax: number): void {
     this.close();
     const successor = this.events.successor();
     call.movedTo = successor;
-    successor.send(call, limitMs);
+    successor.send(call, limitMs, limitMsMax);
   }
 
   /**
@@ -194,6 +200,8 @@ export class Session {
       if (call === undefined || call.isAbandoned) continue;
       const { operation } = call;
       const [start, elements] = [writer.length, elementsOf(operation)];
+      // A call that has waited behind an upload still gives the node time to run it.
+      call.deadline = Math.max(call.deadline, postponedDeadline(time, call.deadlineMax));
       const nodeMs = nodeTimeoutMs(call.deadline - time);
       const trace = traceHeadersOf(operation);
       writeRequest(writer, call.id, nodeMs, operation, trace?.traceparent, trace?.tracestate);
@@ -307,7 +315,11 @@ export class Session {
     if (this.blocked) this.queue = this.queue.filter(({ isAbandoned }) => !isAbandoned);
     let next = Math.max(this.usedAt, this.calls.size > 0 ? time : 0) + sessionIdleMs;
     let isSilent = false;
+    const isTransferring = this.connection.isTransferring === true;
+    // A node answers every request by its timeout, so a response that is late among others is queued behind them.
+    const isReceiving = isTransferring || time - this.lastMessageAt < pingAfterMs;
     for (const call of this.calls.values()) {
+      if (call.deadline <= time && isReceiving) call.deadline = postponedDeadline(time, call.deadlineMax);
       if (call.deadline <= time) {
         this.removeCall(call);
         call.onFailure(call.sent ? { kind: "late" } : { kind: "unsent" });
@@ -317,6 +329,7 @@ export class Session {
       if (call.kind === "read" || this.lastMessageAt >= call.beganAt) continue;
       const silentAt = call.beganAt + silenceMs;
       if (silentAt > time) next = Math.min(next, silentAt);
+      else if (isTransferring) next = Math.min(next, time + silenceMs);
       else isSilent = true;
     }
     if (isSilent) this.events.silent();

@@ -38,6 +38,11 @@ export interface Connection {
    * because a write is sent only after the node has responded.
    */
   readonly isProxied: boolean;
+  /**
+   * Whether a message is on its way in either direction, and has advanced within `silenceMs`. Everything else on the
+   * connection may wait behind it, so a late response then says nothing about the node. Absent without a network.
+   */
+  readonly isTransferring?: boolean;
   /** Starts a call of the gRPC method at `path`. The node is given `timeoutMs` to respond; undefined means no deadline. */
   call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: CallMetadata): Call;
   /** Sends a ping and invokes `onAlive` if the node responds. */

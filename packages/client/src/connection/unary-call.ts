@@ -23,9 +23,10 @@ export function callUnary(
   operation: SessionOperation,
   limitMs: number,
   signal: AbortSignal,
+  limitMsMax: number = limitMs,
 ): Promise<CallResult<OperationResponse>> {
   const { Effect, KV, Machine } = services;
-  const send = createSender(endpoint, operation, limitMs, signal);
+  const send = createSender(endpoint, operation, limitMs, signal, limitMsMax);
   switch (operation.kind) {
     case "get":
       return send(KV.Get, operation, ({ value, revision, version }) => {
@@ -103,14 +104,20 @@ function sendList(
   });
 }
 
-function createSender(endpoint: Callee, operation: SessionOperation, limitMs: number, signal: AbortSignal) {
+function createSender(
+  endpoint: Callee,
+  operation: SessionOperation,
+  limitMs: number,
+  signal: AbortSignal,
+  limitMsMax: number,
+) {
   return async <Request extends object, Response extends { readonly header: ResponseHeaderReceived | null }>(
     method: Method<Request, Response>,
     request: Request,
     toResult: (response: Response) => SessionAnswer,
   ): Promise<CallResult<OperationResponse>> => {
     inheritTrace(request, operation);
-    const answer = await endpoint.unary(method, request, limitMs, signal);
+    const answer = await endpoint.unary(method, request, limitMs, signal, limitMsMax);
     if (answer.kind !== "answered") return answer;
     const { response } = answer;
     return { kind: "answered", response: { answer: toResult(response), header: decodeHeader(response.header) } };

@@ -46,9 +46,9 @@ export async function longPoll<Request, Response extends { readonly header: Resp
   wait: LongPoll<Request, Response>,
   options: CallOptions,
 ): Promise<Response> {
-  const { response } = await runner.runLongPoll(wait.name, options, async (endpoint, limitMs, stop) => {
+  const { response } = await runner.runLongPoll(wait.name, options, async (endpoint, ...limits) => {
     wait.until?.throwIfAborted();
-    const result = await pollOnce(runner, wait, endpoint, limitMs, stop);
+    const result = await pollOnce(runner, wait, endpoint, ...limits);
     if (result.kind !== "answered" && result.kind !== "unsent") wait.onAbandoned?.(result);
     wait.until?.throwIfAborted();
     if (result.kind !== "answered") return result;
@@ -63,6 +63,7 @@ async function pollOnce<Request, Response>(
   endpoint: Endpoint,
   limitMs: number,
   stop: AbortSignal,
+  limitMsMax: number,
 ): Promise<CallResult<Response>> {
   const { current: connection, platform } = endpoint;
   if (connection === undefined || stop.aborted) return { kind: "unsent" };
@@ -75,7 +76,13 @@ async function pollOnce<Request, Response>(
     if (isSilent || runner.isDraining) cancel();
   });
   for (const signal of [stop, until]) onAbort(signal, cancel);
-  const result = await endpoint.unary(method, { ...request, waitMs }, waitMs + limitMs, call.signal);
+  const result = await endpoint.unary(
+    method,
+    { ...request, waitMs },
+    waitMs + limitMs,
+    call.signal,
+    waitMs + limitMsMax,
+  );
   for (const signal of [stop, until]) offAbort(signal, cancel);
   stopMonitoring();
   return isLate && result.kind === "stopped" ? { kind: "late" } : result;
@@ -112,7 +119,8 @@ function startHeartbeat(
   let beats = 0;
   const timer = platform.setInterval(() => {
     // After a GOAWAY, Node.js sends no pings. A proxy completes the polls, and each is short and has a timeout.
-    beats = connection.isProxied && !connection.isOpen ? 0 : beats + 1;
+    const isExcused = connection.isTransferring === true || (connection.isProxied && !connection.isOpen);
+    beats = isExcused ? 0 : beats + 1;
     for (const listener of listeners) listener(beats >= missedHeartbeatsMax);
     if (beats === 1) connection.ping(() => (beats = 0));
   }, heartbeatMs);

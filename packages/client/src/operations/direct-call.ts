@@ -57,7 +57,7 @@ export class DirectCall extends SessionCall {
     this.reject = reject;
   }
 
-  /** Sends the operation on a session. It is abandoned after `limitMs` or when the signal is aborted. */
+  /** Sends the operation on a session. It is abandoned after `limitMs` without a transfer, or when the signal is aborted. */
   start(session: Session, limitMs: number): void {
     const { signal } = this.options;
     if (signal !== undefined) {
@@ -65,7 +65,7 @@ export class DirectCall extends SessionCall {
       this.abort = abort;
       onAbort(signal, abort);
     }
-    session.send(this, limitMs);
+    session.send(this, limitMs, this.options.timeoutMs);
   }
 
   onResponse(answer: SessionAnswer, header: SessionHeader | null): void {

@@ -4,7 +4,13 @@ import type { Endpoint } from "../connection/endpoint.ts";
 import { type QuorateError, createError } from "../error.ts";
 import { isFromServer, type OperationKind } from "../classify-failure.ts";
 import { healthCheck } from "../connection/health.ts";
-import { connectMs, discoveryIntervalMs, discoveryTimeoutMs, livenessCheckTimeoutMs } from "../limits.ts";
+import {
+  connectMs,
+  discoveryIntervalMs,
+  discoveryTimeoutMs,
+  livenessCheckTimeoutMs,
+  timeoutMsDefault,
+} from "../limits.ts";
 import { collectVotes, rankClusters } from "./majority.ts";
 import { watchMembers } from "./member-watch.ts";
 import type { EndpointPool } from "./pool.ts";
@@ -99,7 +105,8 @@ export class Discovery {
   }
 
   private async sendLivenessCheck(endpoint: Endpoint): Promise<LivenessResult> {
-    const result = await endpoint.unary(services.Maintenance.Status, {}, livenessCheckTimeoutMs, this.closing);
+    const { Status } = services.Maintenance;
+    const result = await endpoint.unary(Status, {}, livenessCheckTimeoutMs, this.closing, timeoutMsDefault);
     if (result.kind === "answered") {
       const error = this.recordResponse(endpoint, decodeHeader(result.response.header), "read");
       return error === undefined ? { kind: "alive" } : { kind: "foreign", error };

@@ -29,7 +29,8 @@ export interface RetriedOperation<Response> {
   readonly startMs: number;
   /** The timeout of a read's first attempt. Default: {@link readAttemptMs}. */
   readonly attemptMs?: number | undefined;
-  readonly call: (endpoint: Endpoint, limitMs: number) => Promise<CallResult<Response>>;
+  /** Makes one attempt, which may exceed `limitMs` up to `limitMsMax` while its connection is transferring data. */
+  readonly call: (endpoint: Endpoint, limitMs: number, limitMsMax: number) => Promise<CallResult<Response>>;
   readonly header: (response: Response) => SessionHeader | null;
 }
 
@@ -308,7 +309,7 @@ async function send<Response>(
   const left = deadline - endpoint.platform.now();
   const limitMs = kind === "read" ? Math.min(left, attemptMs * 2 ** doublings) : left;
   const silence = kind === "write" ? startSilenceTimer(endpoint) : undefined;
-  const answer = await operation.call(endpoint, limitMs);
+  const answer = await operation.call(endpoint, limitMs, left);
   endpoint.platform.clear(silence);
   return classifyResult(network, operation, endpoint, answer, interruption);
 }
@@ -352,7 +353,7 @@ function classifyResult<Response>(
 function startSilenceTimer(endpoint: Endpoint): Timer {
   const sentAt = endpoint.platform.now();
   return endpoint.platform.setTimeout(() => {
-    if (endpoint.lastMessageAt < sentAt) endpoint.recordFailure();
+    if (!endpoint.isAliveSince(sentAt)) endpoint.recordFailure();
   }, silenceMs);
 }
 

@@ -48,6 +48,7 @@ export type Attempt<Response> = (
   endpoint: Endpoint,
   limitMs: number,
   stop: AbortSignal,
+  limitMsMax: number,
 ) => Promise<CallResult<Response>>;
 
 /** A call that is retried across endpoints. */
@@ -238,8 +239,8 @@ export class Runner implements DirectCallOwner, Operator {
       request: operation,
       // Pass an idempotent write to the session as a plain write, so that the session does not resend it without the
       // retry loop counting the attempt.
-      attempt: (endpoint, limitMs, stop) =>
-        endpoint.runOperation(addAge(operation, this.platform.now() - startedAt), kind, limitMs, stop),
+      attempt: (endpoint, ...limits) =>
+        endpoint.runOperation(addAge(operation, this.platform.now() - startedAt), kind, ...limits),
       header: (response) => response.header,
     };
     try {
@@ -272,9 +273,9 @@ export class Runner implements DirectCallOwner, Operator {
       this.runCall<Response>(name, options, {
         kind,
         attemptMs,
-        attempt: async (endpoint, limitMs, stop) => {
+        attempt: async (endpoint, ...limits) => {
           const sentAt = this.platform.now();
-          const result = await endpoint.unary(method, request, limitMs, stop);
+          const result = await endpoint.unary(method, request, ...limits);
           onAttempt?.(result, this.platform.now() - sentAt);
           return result;
         },
@@ -308,7 +309,8 @@ export class Runner implements DirectCallOwner, Operator {
     firstAttempt?: FirstAttempt<Response>,
   ): Promise<Response> {
     return this.runCancellable(name, options, (timeoutMs, stop, interruption) => {
-      const call = (endpoint: Endpoint, limitMs: number) => attempt(endpoint, limitMs, stop);
+      const call = (endpoint: Endpoint, limitMs: number, limitMsMax: number) =>
+        attempt(endpoint, limitMs, stop, limitMsMax);
       const operation = { timeoutMs, startMs: Math.min(timeoutMs, startMsMax), attemptMs, call, header };
       return kind === "idempotent"
         ? this.runIdempotent(name, operation, new SentAttempts(request), stop, interruption, firstAttempt)
@@ -326,8 +328,8 @@ export class Runner implements DirectCallOwner, Operator {
     firstAttempt?: FirstAttempt<Response>,
   ): Promise<Response> {
     if (firstAttempt?.answer !== undefined) sent.add(firstAttempt.answer);
-    const call: RetriedOperation<Response>["call"] = async (endpoint, limitMs) => {
-      const answer = await write.call(endpoint, limitMs);
+    const call: RetriedOperation<Response>["call"] = async (...args) => {
+      const answer = await write.call(...args);
       sent.add(answer);
       return answer;
     };
@@ -357,9 +359,9 @@ export class Runner implements DirectCallOwner, Operator {
     let opened: Stream | undefined;
     try {
       // The stream of an attempt is already open if it is rejected because its header names a different cluster.
-      return await this.runLongPoll(name, options, async (endpoint, limitMs, stop) => {
+      return await this.runLongPoll(name, options, async (...args) => {
         opened?.close();
-        const result = await attempt(endpoint, limitMs, stop);
+        const result = await attempt(...args);
         if (result.kind === "answered") opened = result.response;
         return result;
       });

@@ -156,8 +156,10 @@ export class NetworkSource implements Source, StreamEvents {
         ? undefined
         : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - this.runner.platform.now());
     try {
-      const stream = await this.runner.openStream("watch", { timeoutMs, signal }, (endpoint, limitMs, stop) =>
-        WatchStream.open(endpoint, limitMs, stop, this),
+      const stream = await this.runner.openStream(
+        "watch",
+        { timeoutMs, signal },
+        (endpoint, limitMs, stop, limitMsMax) => WatchStream.open(endpoint, limitMs, stop, this, limitMsMax),
       );
       if (stream.header?.clusterId) this.foreignSince = undefined;
       return stream;

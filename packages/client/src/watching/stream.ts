@@ -3,6 +3,7 @@ import { services } from "@quorate/protos/calls";
 import type { Call } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
+import type { Connection } from "../connection/transport.ts";
 import { decodeHeader } from "../connection/unary-call.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { heartbeatMs, missedHeartbeatsMax } from "../limits.ts";
@@ -31,6 +32,7 @@ export class WatchStream {
   /** Whether the stream can still deliver events. */
   isOpen = true;
   private readonly events: StreamEvents;
+  private readonly connection: Connection | undefined;
   private hasBegun = false;
   private call: Call | undefined;
   private readonly listeners = new Map<number, Listener>();
@@ -42,6 +44,7 @@ export class WatchStream {
   private constructor(endpoint: Endpoint, events: StreamEvents) {
     this.endpoint = endpoint;
     this.events = events;
+    this.connection = endpoint.current;
   }
 
   /** Resolves with the stream when its first message arrives. */
@@ -50,9 +53,10 @@ export class WatchStream {
     limitMs: number,
     signal: AbortSignal,
     events: StreamEvents,
+    limitMsMax: number = limitMs,
   ): Promise<CallResult<WatchStream>> {
     const stream = new WatchStream(endpoint, events);
-    return endpoint.waitUntilOpen(stream, limitMs, signal, (settle) => {
+    return endpoint.waitUntilOpen(stream, limitMs, signal, limitMsMax, (settle) => {
       stream.call = endpoint.startBidiCall(path, {
         message: (bytes) => {
           stream.receive(bytes);
@@ -132,7 +136,9 @@ export class WatchStream {
 
   /** Counts timer ticks instead of elapsed time, so that a blocked event loop counts as only one missed heartbeat. */
   private checkHeartbeat(): void {
-    if (++this.missedHeartbeats > missedHeartbeatsMax) this.end("broken");
+    // Heartbeats wait behind a large event or response.
+    if (this.connection?.isTransferring === true) this.missedHeartbeats = 0;
+    else if (++this.missedHeartbeats > missedHeartbeatsMax) this.end("broken");
   }
 
   private end(why: "draining" | "broken"): void {

@@ -9,6 +9,7 @@ import { denialReasonFor } from "../store/auth/rights.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/context.ts";
 import { type ErrorReason, type ServiceError, invalidArgument } from "../store/base/error.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
+import { transferMsMax } from "../cluster/standby/unary.ts";
 import { isOutdated, retryAfterReload } from "../actors/deployment/retry-after-reload.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import { type AccessRule, type Call, type Operation, toClientError } from "./operation.ts";
@@ -216,7 +217,12 @@ export class Pipeline {
     if (running.wait?.cancel() === true) this.#reject(running, thrown);
   }
 
-  readonly #onOverdue = (running: Running): void => this.#reject(running, deadlineExceededError());
+  readonly #onOverdue = (running: Running): void => {
+    const { clock, deadlines, relay } = this.#services;
+    if (relay.isTransferring && clock.now() < running.call.deadline + transferMsMax)
+      running.wait = deadlines.add(clock.now() + graceMs, this.#onOverdue, running);
+    else this.#reject(running, deadlineExceededError());
+  };
 
   #reject(running: Running, thrown: unknown): void {
     const error = toClientError(this.#services, running.call.name, thrown);

@@ -5,6 +5,7 @@ import type { ProxiedRequest } from "../../cluster/standby/voter-proxy.ts";
 import type { Downstream } from "../../cluster/standby/stream.ts";
 import { type AccessRule, type Operation, type Stream, countUnsent, malformedError } from "../operation.ts";
 import type { ReceivedOperation } from "../proxied.ts";
+import { heartbeatMs } from "./watch-stream.ts";
 
 // Proxies gRPC calls to a voter. A call is sent as its own protobuf message (G2).
 
@@ -46,7 +47,7 @@ export function decodeProxiedRpc(
 
 /** Serves a streaming RPC through a voter. */
 export async function proxyStream(
-  { access, relay, caller, name, watchers, gate }: RequestContext,
+  { access, relay, caller, name, watchers, gate, clock }: RequestContext,
   method: Definition & { readonly operation: AccessRule<unknown> },
   request: unknown,
   stream: Stream<unknown, unknown>,
@@ -56,6 +57,15 @@ export async function proxyStream(
   const ended = new AbortController();
   let failure: ServiceError | undefined;
   const unsent = countUnsent(gate, stream);
+  let latest: { readonly header: unknown; readonly at: number } | undefined;
+  const send = (response: object, bytes: number, onSent?: () => void): void => {
+    latest = { header: "header" in response ? response.header : null, at: clock.now() };
+    const release = unsent.add(bytes);
+    stream.write(response, () => {
+      release();
+      onSent?.();
+    });
+  };
   const client: Downstream = {
     timeoutMs: stream.timeoutMs,
     request: method.requestStream ? undefined : method.requestSerialize(request),
@@ -67,27 +77,28 @@ export async function proxyStream(
         ended.abort();
       }, onEnd),
     resume: () => stream.resume(),
-    write(response, onSent) {
-      const release = unsent.add(response.length);
-      stream.write(withMemberName(name, method.responseDeserialize(response)), () => {
-        release();
-        onSent();
-      });
-    },
+    write: (response, onSent) =>
+      send(withMemberName(name, method.responseDeserialize(response)), response.length, onSent),
     signal: ended.signal,
   };
   const drain = (): void => {
     stream.write({ draining: true });
     ended.abort();
   };
-  const unregister = method.path === Watch.Watch.path ? watchers.addStream(drain) : undefined;
+  // The voter's heartbeats wait behind a large message.
+  const sendHeartbeat = (): void => {
+    if (latest !== undefined && unsent.bytes === 0 && clock.now() - latest.at >= heartbeatMs)
+      send({ header: latest.header }, 1);
+  };
+  const unregister =
+    method.path === Watch.Watch.path ? [watchers.addStream(drain), relay.onTransfer(sendHeartbeat)] : [];
   const stopListening = stream.onClose(() => ended.abort());
   try {
     if (!stream.isClosed()) await relay.stream(caller, method.path, client, reads.has(method.path));
   } catch (error) {
     if (!ended.signal.aborted) throw error;
   } finally {
-    unregister?.();
+    for (const stop of unregister) stop();
     stopListening();
     ended.abort();
   }

@@ -23,6 +23,7 @@ const messageBytesMax = 1024 * 1024;
  */
 const unreadBytesMin = 8 * 1024 * 1024;
 const largeBytes = 1024;
+const noBytes = Buffer.alloc(0);
 /** Small, because every idle session keeps its chunk. */
 const chunkBytes = 8 * 1024;
 
@@ -69,6 +70,11 @@ export class SessionResponses {
     if (!this.#hasWrite && isKeyWrite(result)) this.#addOwnerHint();
   }
 
+  /** Sends an empty message, unless others are on their way. */
+  announceProgress(): void {
+    if (!this.#isEnded && this.unreadBytes === 0 && !this.#stream.isClosed()) this.#send(noBytes, 1);
+  }
+
   announceDraining(): void {
     if (this.#isEnded) return;
     this.#beginMessage();
@@ -96,8 +102,11 @@ export class SessionResponses {
     this.#hasWrite = false;
     if (this.#writer.length === 0) return;
     const message = this.#writer.finish();
-    if (this.#stream.isClosed()) return;
-    const release = this.#unsent.add(message.length);
+    if (!this.#stream.isClosed()) this.#send(message, message.length);
+  }
+
+  #send(message: Buffer, bytes: number): void {
+    const release = this.#unsent.add(bytes);
     this.#stream.write(message, () => {
       release();
       this.#onSent();

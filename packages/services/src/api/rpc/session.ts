@@ -82,6 +82,7 @@ export class Session {
   readonly #requests = new SessionRequests();
   readonly #responses: SessionResponses;
   readonly #ending = Promise.withResolvers<void>();
+  readonly #stopAnnouncing: () => void;
   #running = 0;
   /** The requests that wait in a long queue, by lane. No later request of that lane starts before them. */
   readonly #holds = { control: 0, keys: 0, machines: 0 };
@@ -96,6 +97,7 @@ export class Session {
     this.#pipeline = pipeline;
     this.#stream = stream;
     this.#responses = new SessionResponses(context, stream, () => this.#processQueue());
+    this.#stopAnnouncing = context.relay.onTransfer(() => this.#running > 0 && this.#responses.announceProgress());
     stream.onClose(() => this.#end());
     stream.read(
       (message) => this.#receive(message),
@@ -223,6 +225,7 @@ export class Session {
   #end(error?: Error): void {
     if (this.isEnded) return;
     this.isEnded = true;
+    this.#stopAnnouncing();
     this.#responses.end();
     this.#discardBacklog();
     if (error === undefined) this.#ending.resolve();

@@ -22,7 +22,7 @@ const messageBytesMax = 1024 * 1024;
  */
 const unreadBytesMax = 4 * 1024 * 1024;
 /** An idle stream sends an empty message at this interval. */
-const heartbeatMs = 1_000;
+export const heartbeatMs = 1_000;
 /** The approximate size of an event without its key and value. */
 const eventBytes = 96;
 /**

@@ -27,6 +27,8 @@ export type Metadata = Readonly<Record<string, string>>;
 /** A connection to another node. It adds no credentials to a call, apart from the node's TLS certificate. */
 export interface NodeConnection {
   readonly isOpen: boolean;
+  /** Whether a message is on its way in either direction, behind which all others may wait. */
+  readonly isTransferring?: boolean;
   call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: object): ClientCall;
   /** Closes the connection immediately, which ends its calls. */
   destroy(): void;

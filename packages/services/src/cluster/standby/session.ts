@@ -12,9 +12,9 @@ import {
   type Callee,
   toCallError,
   outcomeUnknownError,
-  marginMs,
   requestBytesMax,
   requestTooLargeError,
+  startCallTimer,
 } from "./unary.ts";
 
 /**
@@ -79,7 +79,7 @@ export class ProxySession {
         this.#flush(start);
         return reject(requestTooLargeError(bytes));
       }
-      const cancelTimer = clock.after(timeoutMs + marginMs, () => {
+      const cancelTimer = startCallTimer(this.callee, timeoutMs, () => {
         this.#takePending(id)?.reject(outcomeUnknownError(name, "the request timed out"));
         // Operations that wait for a stalled stream move to a new one.
         if (this.#congestion !== undefined) this.#end();

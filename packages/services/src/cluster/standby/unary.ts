@@ -1,9 +1,15 @@
+import { slowLinkMs } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
+import { smallBytes } from "../../store/admission/cost.ts";
 import { type ErrorReason, ServiceError, wireStatus } from "../../store/base/error.ts";
 import type { ClientCall, Connect, Ending, Metadata, NodeConnection } from "./port.ts";
 
 /** How long past its timeout a call waits for the server's own error, which is more informative than a timeout. */
-export const marginMs = 250;
+const marginMs = 250;
+
+/** How much longer a relayed call waits while its connection is transferring data, and how often it checks that. */
+export const transferMsMax = 120_000;
+export const transferCheckMs = 200;
 
 /** The size of the largest message that a voter accepts. */
 export const requestBytesMax: number = 4 * 1024 * 1024;
@@ -30,18 +36,31 @@ export interface Callee {
   readonly name: string;
 }
 
+/** Calls `onLate` once a response is overdue and cannot be waiting behind a transfer. Returns a function that cancels this. */
+export function startCallTimer({ clock, connection }: Callee, timeoutMs: number, onLate: () => void): () => void {
+  let waitedMs = 0;
+  const check = (): void => {
+    if (connection.isTransferring !== true || waitedMs >= transferMsMax) return onLate();
+    waitedMs += transferCheckMs;
+    cancel = clock.after(transferCheckMs, check);
+  };
+  let cancel = clock.after(Math.max(0, timeoutMs) + marginMs, check);
+  return () => cancel();
+}
+
 export function callUnary<Request, Response>(
-  { clock, connection, name }: Callee,
+  callee: Callee,
   method: UnaryMethod<Request, Response>,
   request: Request,
   timeoutMs: number,
   metadata: Metadata,
 ): UnaryCall<Response> {
+  const { connection, name } = callee;
   let call: ClientCall | undefined;
   const response = new Promise<Response>((resolve, reject) => {
     const message = method.requestSerialize(request);
     let received: Response | undefined;
-    const cancelTimer = clock.after(Math.max(0, timeoutMs) + marginMs, () => {
+    const cancelTimer = startCallTimer(callee, timeoutMs, () => {
       // A connection that has stalled may not deliver the end of a cancelled call.
       reject(outcomeUnknownError(name, "the request timed out"));
       call?.cancel();
@@ -55,7 +74,9 @@ export function callUnary<Request, Response>(
         else resolve(received);
       },
     };
-    call = connection.call(method.path, Math.max(1, Math.floor(timeoutMs)), events, metadata);
+    // The voter's timeout also runs while the request is uploaded.
+    const voterMs = Math.max(1, Math.floor(timeoutMs)) + (message.length > smallBytes ? slowLinkMs(message.length) : 0);
+    call = connection.call(method.path, voterMs, events, metadata);
     call.write(message);
     call.end();
   });

@@ -51,6 +51,10 @@ export class VoterConnection {
     return { clock: this.#owner.clock, connection, name: this.member.node };
   }
 
+  get isTransferring(): boolean {
+    return this.#connection?.isTransferring === true;
+  }
+
   /** Stops the heartbeats. Calls in progress continue, unless `abortsCalls` is set. */
   close(abortsCalls = false): void {
     this.#isClosed = true;
@@ -82,7 +86,7 @@ export class VoterConnection {
     const { clock, requestTimeoutMs } = owner;
     const { request, metadata } = owner.heartbeat();
     const callee = { clock, connection, name: this.member.node };
-    const cancelTimer = clock.after(slowMs, () => void (this.isServing = false));
+    const cancelTimer = clock.after(slowMs, () => void (this.isServing &&= this.isTransferring));
     try {
       const call = callUnary(callee, services.Standby.Heartbeat, request, requestTimeoutMs, metadata);
       const response = await call.response;

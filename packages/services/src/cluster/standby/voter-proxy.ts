@@ -8,7 +8,14 @@ import type { Metadata } from "./port.ts";
 import { Registration, type RegistrationContext } from "./registration.ts";
 import { ProxySession } from "./session.ts";
 import { type Downstream, pipeStream } from "./stream.ts";
-import { type Callee, type UnaryCall, callUnary, requestBytesMax, requestTooLargeError } from "./unary.ts";
+import {
+  type Callee,
+  type UnaryCall,
+  callUnary,
+  requestBytesMax,
+  requestTooLargeError,
+  transferCheckMs,
+} from "./unary.ts";
 import { Voters, type RetryableCall } from "./voters.ts";
 
 /** The maximum number of proxied calls in progress, including streams. Priority calls may double it. */
@@ -47,6 +54,8 @@ export class VoterProxy {
   readonly #blocking = new Set<UnaryCall<unknown>>();
   /** The latest session of each client. */
   readonly #sessions = new WeakMap<Caller, ProxySession>();
+  readonly #transferListeners = new Set<() => void>();
+  #cancelTransferCheck: (() => void) | undefined;
   #pending = 0;
   #isDraining = false;
 
@@ -59,6 +68,20 @@ export class VoterProxy {
   /** The number of proxied calls in progress. */
   get pending(): number {
     return this.#pending;
+  }
+
+  /** Whether a message to or from a voter is on its way, for which proxied calls wait beyond their deadlines. */
+  get isTransferring(): boolean {
+    return this.#voters.isTransferring;
+  }
+
+  /**
+   * Calls the listener repeatedly during such a transfer, until the returned function is called. A client receives a
+   * relayed message only when it is complete, and must not take the time until then for silence.
+   */
+  onTransfer(listener: () => void): () => void {
+    this.#transferListeners.add(listener);
+    return () => void this.#transferListeners.delete(listener);
   }
 
   /** Runs an operation of a session or an embedded client on a voter. Rejects with a ServiceError. */
@@ -150,6 +173,14 @@ export class VoterProxy {
   close(): void {
     this.stop();
     this.#voters.stop(true);
+    this.#cancelTransferCheck?.();
+  }
+
+  #scheduleTransferCheck(): () => void {
+    return this.#node.clock.after(transferCheckMs, () => {
+      this.#cancelTransferCheck = this.#pending > 0 ? this.#scheduleTransferCheck() : undefined;
+      if (this.isTransferring) for (const listener of this.#transferListeners) listener();
+    });
   }
 
   #metadataFor(caller: Caller): Metadata {
@@ -166,6 +197,7 @@ export class VoterProxy {
     }
     this.calls++;
     this.#pending++;
+    this.#cancelTransferCheck ??= this.#scheduleTransferCheck();
     try {
       return await this.#voters.run(call);
     } finally {

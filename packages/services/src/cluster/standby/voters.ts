@@ -83,6 +83,11 @@ export class Voters {
     return [...this.#connections.values()].some((voter) => voter.callee !== undefined);
   }
 
+  /** Whether a message to or from any voter is on its way. */
+  get isTransferring(): boolean {
+    return this.#connections.values().some((voter) => voter.isTransferring);
+  }
+
   /**
    * Adopts `received` or the local configuration if it is newer, and connects to its voters while this node proxies.
    */

@@ -1,0 +1,261 @@
+import { randomBytes } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { type Client, connect } from "@quorate/client";
+import { type Cluster, createCluster, quorate } from "@quorate/harness";
+import { Wire, startProxy } from "@quorate/harness/network";
+import { freePort } from "@quorate/harness/ports";
+import { eventually } from "@quorate/harness/wait";
+import { services } from "@quorate/protos/contract";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { connectRawNode } from "./support/raw.ts";
+
+// Every call finishes in about the time of its bytes on a link of 2 Mbit/s, and sends them about once.
+
+// The cases mostly wait.
+vi.setConfig({ maxConcurrency: 20 });
+
+const bandwidth = { bytesPerSecond: 250_000, delayMs: 10 };
+const megabyte = 1_000_000;
+const timeoutMs = 60_000;
+const flags = ["--machines", join(import.meta.dirname, "machines/box.ts")];
+const text = (bytes = megabyte): string => randomBytes(bytes / 2).toString("hex");
+const times = <Item>(count: number, make: (index: number) => Item): Item[] =>
+  Array.from({ length: count }, (_, index) => make(index));
+
+/** The two sides of a slow link. `prefix` is unique to the case. */
+interface Sides {
+  readonly near: Client;
+  readonly far: Client;
+  readonly grpcUrl: string;
+  readonly httpUrl: string;
+  readonly prefix: string;
+  cli(...args: string[]): Promise<string>;
+  readonly file: string;
+}
+
+interface Case {
+  /** The megabytes that have to cross the link. */
+  readonly megabytes: number;
+  readonly prepare?: (sides: Sides) => Promise<unknown>;
+  readonly run: (sides: Sides) => Promise<unknown>;
+}
+
+const putLarge =
+  (count: number) =>
+  async ({ near, prefix }: Sides) => {
+    for (let index = 0; index < count; index++) await near.put(`${prefix}${index}`, text());
+  };
+const putSmall = ({ near, prefix }: Sides) =>
+  Promise.all(times(1_000, (index) => near.put(`${prefix}${index}`, text(1_000))));
+const setState = ({ near, prefix }: Sides) => near.machine("box", prefix).execute("set", text());
+
+async function countUntilSynced({ far, prefix }: Sides): Promise<number> {
+  let puts = 0;
+  for await (const { type } of far.watch({ prefix })) {
+    if (type === "synced") break;
+    if (type === "put") puts++;
+  }
+  return puts;
+}
+
+const cases: Readonly<Record<string, Case>> = {
+  "a get": {
+    megabytes: 1,
+    prepare: putLarge(1),
+    run: async ({ far, prefix }) => expect((await far.get(`${prefix}0`))?.value).toHaveLength(megabyte),
+  },
+  "a put with an idempotency key": {
+    megabytes: 1,
+    run: ({ far, prefix }) => far.put(prefix, text(), { idempotencyKey: prefix }),
+  },
+  "a transaction function": {
+    megabytes: 2,
+    prepare: putLarge(1),
+    run: ({ far, prefix }) =>
+      far.transaction(async (tx) => {
+        expect((await tx.get(`${prefix}0`))?.value).toHaveLength(megabyte);
+        tx.put(`${prefix}1`, text());
+      }),
+  },
+  "a list": {
+    megabytes: 1.1,
+    prepare: putSmall,
+    run: async ({ far, prefix }) => expect(await Array.fromAsync(far.list({ prefix }))).toHaveLength(1_000),
+  },
+  "a watch": {
+    megabytes: 2,
+    prepare: putLarge(2),
+    run: async (sides) => expect(await countUntilSynced(sides)).toBe(2),
+  },
+  "a REST put and get": {
+    megabytes: 2,
+    async run({ httpUrl, prefix }) {
+      const signal = AbortSignal.timeout(timeoutMs);
+      expect((await fetch(`${httpUrl}/v1/kv/${prefix}0`, { method: "PUT", body: text(), signal })).ok).toBe(true);
+      expect(await (await fetch(`${httpUrl}/v1/kv/${prefix}0`, { signal })).text()).toHaveLength(megabyte);
+    },
+  },
+};
+
+const clientCases: Readonly<Record<string, Case>> = {
+  ...cases,
+  "five gets at once, which outlast the node's keepalive": {
+    megabytes: 5,
+    prepare: putLarge(5),
+    run: ({ far, prefix }) => Promise.all(times(5, (index) => far.get(`${prefix}${index}`))),
+  },
+  "five puts at once, with a get behind them": {
+    megabytes: 6,
+    prepare: putLarge(1),
+    run: ({ far, prefix }) =>
+      Promise.all([...times(5, (index) => far.put(`${prefix}new${index}`, text())), far.get(`${prefix}0`)]),
+  },
+  "a thousand small gets at once": {
+    megabytes: 1.1,
+    prepare: putSmall,
+    run: ({ far, prefix }) => Promise.all(times(1_000, (index) => far.get(`${prefix}${index}`))),
+  },
+  "a snapshot": {
+    megabytes: 1,
+    prepare: putLarge(1),
+    run: ({ far, prefix }) => far.snapshot([`${prefix}0`, `${prefix}absent`]),
+  },
+  "an update": {
+    megabytes: 2,
+    prepare: ({ near, prefix }) => near.put(prefix, JSON.stringify({ text: text() })),
+    run: ({ far, prefix }) => far.update(prefix, () => ({ text: text() })),
+  },
+  "a transition and a read of its state": {
+    megabytes: 2,
+    async run({ far, prefix }) {
+      await far.machine("box", prefix).execute("set", text(), { idempotencyKey: prefix });
+      expect((await far.machine("box", prefix).get())?.state).toHaveLength(megabyte);
+    },
+  },
+  "a list of states": {
+    megabytes: 1,
+    prepare: setState,
+    run: async ({ far, prefix }) => expect(await Array.fromAsync(far.list("box", { prefix }))).toHaveLength(1),
+  },
+  "the pending work of an instance": {
+    megabytes: 0.25,
+    prepare: ({ near, prefix }) => near.machine("box", prefix).execute("start", { type: "idle", text: text(250_000) }),
+    run: async ({ far, prefix }) => expect((await far.pending("box", prefix)).effects).toHaveLength(1),
+  },
+  "an effect and its result": {
+    megabytes: 0.37,
+    prepare: ({ near, prefix }) => near.machine("box", prefix).execute("start", { type: "job", text: text(250_000) }),
+    async run({ near, far, prefix }) {
+      far.work("box", { job: () => text(120_000) });
+      await eventually(async () => expect((await near.machine("box", prefix).get())?.state).toBe("done"));
+    },
+  },
+  "a lock that waits beside a download": {
+    megabytes: 3,
+    prepare: putLarge(3),
+    async run({ near, far, prefix }) {
+      const held = await near.lock(prefix, { ttlMs: timeoutMs });
+      const waiting = far.lock(prefix, { ttlMs: timeoutMs });
+      await Promise.all(times(3, (index) => far.get(`${prefix}${index}`)));
+      await held.release();
+      await (await waiting).release();
+    },
+  },
+  "unary calls of grpc-js, which outlast the node's keepalive": {
+    megabytes: 6,
+    async run({ grpcUrl, prefix }) {
+      const raw = connectRawNode(grpcUrl);
+      const put = (index: number) =>
+        raw.call(services.KV.Put, { key: `${prefix}${index}`, value: randomBytes(megabyte) });
+      const get = (index: number) => raw.call(services.KV.Get, { key: `${prefix}${index}` });
+      const results = [...(await Promise.all(times(3, put))), ...(await Promise.all(times(3, get)))];
+      raw.close();
+      expect(results.map(({ kind }) => kind)).toEqual(times(6, () => "answered"));
+    },
+  },
+  "an export by the CLI": {
+    megabytes: 2,
+    prepare: putLarge(2),
+    run: async (sides) =>
+      expect((await sides.cli("export", "--prefix", sides.prefix)).length).toBeGreaterThan(2 * megabyte),
+  },
+  "an import by the CLI": {
+    megabytes: 2,
+    prepare: ({ file, prefix }) =>
+      writeFile(
+        file,
+        times(2, (index) => `${JSON.stringify({ key: `${prefix}${index}`, value: text() })}\n`),
+      ),
+    run: (sides) => sides.cli("import", sides.file),
+  },
+};
+
+/** Opens a proxy whose link is slow in both directions, and adds its wires to a list. */
+async function openSlowLink(url: string, wires: Wire[], closing: AsyncDisposableStack): Promise<string> {
+  const proxy = closing.adopt(await startProxy(url), (opened) => opened.close());
+  const [there, back] = [new Wire(bandwidth), new Wire(bandwidth)];
+  proxy.link.set({ kind: "impair", there: { kind: "wire", wire: there }, back: { kind: "wire", wire: back } });
+  wires.push(there, back);
+  return proxy.url;
+}
+
+async function runCase(
+  cluster: Cluster,
+  { megabytes, prepare, run }: Case,
+  urls: { readonly near: string; readonly grpcUrl: string; readonly httpUrl: string },
+  wires: readonly Wire[],
+): Promise<void> {
+  const { grpcUrl, httpUrl } = urls;
+  const [near, far] = [urls.near, grpcUrl].map((url) => connect({ endpoints: [url], discovery: false, timeoutMs })) as [
+    Client,
+    Client,
+  ];
+  const prefix = `${crypto.randomUUID()}-`;
+  const cli = async (...args: string[]): Promise<string> => {
+    const result = await quorate([...args, "--endpoints", grpcUrl, "--timeout", `${timeoutMs}ms`], { timeoutMs });
+    expect(result.code, result.stderr).toBe(0);
+    return result.stdout;
+  };
+  const sides = { near, far, grpcUrl, httpUrl, prefix, cli, file: join(cluster.directory, prefix) };
+  const sentMegabytes = (): number => wires.reduce((sum, { sentBytes }) => sum + sentBytes, 0) / megabyte;
+  try {
+    await prepare?.(sides);
+    const before = sentMegabytes();
+    await run(sides);
+    expect(sentMegabytes() - before).toBeGreaterThan(0.9 * megabytes);
+    expect(sentMegabytes() - before).toBeLessThan(1.2 * megabytes);
+  } finally {
+    near.close();
+    far.close();
+  }
+}
+
+describe("a client on a slow link completes", () => {
+  let cluster: Cluster;
+  beforeAll(async () => {
+    cluster = await createCluster({ flags });
+    await cluster.form({ name: "a" });
+  });
+  afterAll(() => cluster.close());
+
+  it.concurrent.each(Object.entries(clientCases))("%s", async (_, one) => {
+    await using closing = new AsyncDisposableStack();
+    const [{ info }, wires] = [cluster.node("a"), [] as Wire[]];
+    const grpcUrl = await openSlowLink(info.grpcUrl, wires, closing);
+    const httpUrl = await openSlowLink(info.httpUrl, wires, closing);
+    await runCase(cluster, one, { near: info.grpcUrl, grpcUrl, httpUrl }, wires);
+  });
+});
+
+describe("a standby with a slow link to its voter relays", () => {
+  it.concurrent.each(Object.entries(cases))("%s", async (_, one) => {
+    await using closing = new AsyncDisposableStack();
+    const cluster = closing.adopt(await createCluster({ flags }), (started) => started.close());
+    const [near, wires] = [`http://127.0.0.1:${await freePort()}`, [] as Wire[]];
+    const advertised = await openSlowLink(near, wires, closing);
+    await cluster.start("a", ["--form", "--listen-url", near, "--advertise-url", advertised]);
+    const { grpcUrl, httpUrl } = (await cluster.start("s", ["--join", advertised, "--role", "standby"])).info;
+    await runCase(cluster, one, { near, grpcUrl, httpUrl }, wires);
+  });
+});
