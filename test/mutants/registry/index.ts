@@ -18,6 +18,7 @@ import { collection } from "./collection.ts";
 import { conditionalAccepts } from "./conditional-accepts.ts";
 import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
+import { slowLinks } from "./slow-links.ts";
 import { snapshots } from "./snapshots.ts";
 import { deployments } from "./deployments.ts";
 import { dueTimes } from "./due-times.ts";
@@ -138,6 +139,7 @@ export const mutants: readonly Mutant[] = [
   ...archive,
   ...storage,
   ...rescue,
+  ...slowLinks,
   ...snapshots,
   ...access,
   ...tls,

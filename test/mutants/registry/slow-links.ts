@@ -1,0 +1,36 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+const folder = "packages/client/src/connection";
+const tests = `${folder}/slow-link.test.ts`;
+
+/** Mutants that take a slow link for a dead one, or the reverse. */
+export const slowLinks: readonly Mutant[] = [
+  {
+    name: "arriving-response-counts-as-silence",
+    rule: "R87",
+    breaks: "a large read is repeated until its deadline",
+    rewrites: [{ file: `${folder}/session.ts`, from: "call.deadline <= time && isReceiving", to: "false" }],
+    killer: byTest(tests, "waits for a transfer"),
+  },
+  {
+    name: "transferring-connection-is-replaced",
+    rule: "R87",
+    breaks: "pending reads are sent again on a second connection over the same link",
+    rewrites: [{ file: `${folder}/endpoint.ts`, from: "if (connection.isTransferring === true) return;", to: "" }],
+    killer: byTest(tests, "waits for a transfer"),
+  },
+  {
+    name: "transfer-outlasts-timeout",
+    rule: "R87",
+    breaks: "a call waits beyond its timeout while other data arrives",
+    rewrites: [{ file: `${folder}/call.ts`, from: "Math.min(time + silenceMs, deadlineMax)", to: "time + silenceMs" }],
+    killer: byTest(tests, "not beyond its timeout"),
+  },
+  {
+    name: "keepalive-ignores-queued-data",
+    rule: "R87",
+    breaks: "a node closes a connection whose ping waits behind a large response",
+    rewrites: [{ file: "apps/node/src/grpc/keepalive.ts", from: "bytesWritten - deliveredBytes", to: "0" }],
+    killer: byTest("apps/node/src/grpc/keepalive.test.ts", "data ahead of the ping"),
+  },
+];
