@@ -14,6 +14,7 @@ function startCall() {
     {},
     {
       responded: () => seen.push("headers"),
+      progressed: () => {},
       message: (bytes) => seen.push(bytes.toString()),
       ended: ({ kind }) => seen.push(kind),
     },

@@ -34,7 +34,8 @@ const attempts: Readonly<Record<string, (endpoint: Endpoint) => Promise<unknown>
   "an operation of a session": (endpoint) =>
     endpoint.runOperation({ kind: "get", key: "k" }, "read", readAttemptMs, signal, timeoutMs),
   "a unary call": (endpoint) => endpoint.unary(services.KV.Get, { key: "k" }, readAttemptMs, signal, timeoutMs),
-  "the start of a stream": (endpoint) => endpoint.waitUntilOpen({ close() {} }, readAttemptMs, signal, timeoutMs, () => {}),
+  "the start of a stream": (endpoint) =>
+    endpoint.waitUntilOpen({ close() {} }, readAttemptMs, signal, timeoutMs, () => {}),
 };
 
 describe.each(Object.entries(attempts))("R87: %s", (_, attempt) => {
