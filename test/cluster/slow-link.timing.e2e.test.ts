@@ -75,7 +75,7 @@ const cases: Readonly<Record<string, Case>> = {
     run: ({ far, prefix }) =>
       far.transaction(async (tx) => {
         expect((await tx.get(`${prefix}0`))?.value).toHaveLength(megabyte);
-        tx.put(`${prefix}1`, text());
+        await tx.put(`${prefix}1`, text());
       }),
   },
   "a list": {

@@ -1,6 +1,7 @@
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
-import type { Server } from "@grpc/grpc-js";
+import type { Server, ServerOptions } from "@grpc/grpc-js";
 import { timerMsMax } from "@quorate/primitives";
+import { defaultTransportLimits } from "@quorate/transport-grpc";
 import { streamLimits } from "../net/stream-limits.ts";
 import { keepaliveOptions, replaceKeepalive } from "./keepalive.ts";
 import { customizeHttp2Servers, renewStreamTables } from "./private-fields.ts";
@@ -14,10 +15,11 @@ type Answer = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => boole
  */
 export function adjustHttp2Servers(
   server: Server,
-  keepaliveTimeoutMs: number,
+  options: ServerOptions,
   answer: Answer,
   onCreated: (created: Http2Server) => void,
 ): void {
+  const keepaliveTimeoutMs = options["grpc.keepalive_timeout_ms"] ?? defaultTransportLimits.keepaliveTimeoutMs;
   customizeHttp2Servers(server, { ...streamLimits, ...keepaliveOptions }, (created) => {
     created.prependListener("stream", (_, headers) => dropDistantTimeout(headers));
     interceptStreams(created, answer);

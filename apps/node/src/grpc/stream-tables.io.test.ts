@@ -17,7 +17,7 @@ it("moves the open calls of a busy connection to a new table, where they go on a
   const accepted = Promise.withResolvers<ServerHttp2Session>();
   adjustHttp2Servers(
     server,
-    3_000,
+    {},
     () => false,
     (created) => created.on("session", accepted.resolve),
   );

@@ -39,7 +39,7 @@ class ScriptedRunner extends Runner {
         (error: unknown) => ({ kind: "refused", error }),
       );
     const endpoint = { current: { ping: (onAlive: () => void) => onAlive() }, platform: nodePlatform, unary };
-    const answer = await open(endpoint as never, 1_250, new AbortController().signal);
+    const answer = await open(endpoint as never, 1_250, new AbortController().signal, 1_250);
     if (answer.kind !== "answered") throw (answer as unknown as { error: Error }).error;
     return answer.response as never;
   }

@@ -24,7 +24,7 @@ function createSilentNode(isProxied = false) {
   const runner = {
     isDraining: false,
     runLongPoll: async (_: string, __: unknown, open: Parameters<Runner["runLongPoll"]>[2]) => {
-      const result: CallResult<unknown> = await open(endpoint as never, 1_250, new AbortController().signal);
+      const result: CallResult<unknown> = await open(endpoint as never, 1_250, new AbortController().signal, 1_250);
       throw new Error(result.kind);
     },
   };
