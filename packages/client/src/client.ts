@@ -100,6 +100,8 @@ export interface ConnectOptions {
   readonly clusterId?: string | undefined;
   /** The bearer token to authenticate with, if the cluster has authentication enabled. */
   readonly token?: string | undefined;
+  /** Whether the client may read and change the keys under `etcd/`, where quorate-etcd keeps its data. Default: false. */
+  readonly allowEtcdKeys?: boolean | undefined;
 }
 
 const connectOptionNames: OptionNames<ConnectOptions> = {
@@ -110,6 +112,7 @@ const connectOptionNames: OptionNames<ConnectOptions> = {
   timeoutMs: true,
   clusterId: true,
   token: true,
+  allowEtcdKeys: true,
 };
 
 /**
@@ -296,7 +299,10 @@ export function connect(options: ConnectOptions): Client {
     options.endpoints.map(requireEndpoint),
     options.clusterId,
     checkTimeout(options.timeoutMs),
-    http2Transport(createCredentials(options.tls, options.token)),
+    {
+      ...http2Transport(createCredentials(options.tls, options.token)),
+      allowEtcdKeys: parseBooleanOption("allowEtcdKeys", options.allowEtcdKeys, false),
+    },
     parseBooleanOption("discovery", options.discovery, true),
     parseBooleanOption("directWrites", options.directWrites, false),
   );

@@ -1,4 +1,4 @@
-import type { clusterIdKey } from "@quorate/protos/calls";
+import type { clusterIdKey, etcdKeysKey } from "@quorate/protos/calls";
 import type { Platform } from "../platform.ts";
 import type { Call, CallEvents } from "./call.ts";
 import type { TraceHeaders } from "./tracing.ts";
@@ -9,6 +9,8 @@ export interface Transport {
   readonly platform?: Platform;
   /** Whether a watch of the members may stay open in the background. It must not keep the process alive. */
   readonly hasBackgroundCalls?: true;
+  /** Whether the calls may reach the keys of quorate-etcd. */
+  readonly allowEtcdKeys?: boolean;
   /** Starts connecting to the node at `url`. */
   connect(url: string): ConnectAttempt;
   /**
@@ -19,7 +21,10 @@ export interface Transport {
 }
 
 /** The metadata of a call, besides the credentials that the connection adds. */
-export type CallMetadata = Partial<TraceHeaders> & { readonly [clusterIdKey]?: string };
+export type CallMetadata = Partial<TraceHeaders> & {
+  readonly [clusterIdKey]?: string;
+  readonly [etcdKeysKey]?: string;
+};
 
 /** A connection attempt in progress. */
 export interface ConnectAttempt {

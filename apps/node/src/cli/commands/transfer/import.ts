@@ -3,7 +3,6 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseDurationArgument } from "../../arguments.ts";
 import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand } from "../../command.ts";
 import { reserveStandardInput } from "../../standard-input.ts";
-import { etcdKeysOption } from "../../etcd-keys.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import type { Counts, ImportResult } from "./importer.ts";
@@ -66,7 +65,6 @@ export function importCommand(shell: Shell): Command {
     )
     .option("--escape-keys", "percent-encode keys that are not valid UTF-8")
     .option("--skip-invalid", "skip and list entries whose key is invalid or under etcd/, or whose value is too large")
-    .addOption(etcdKeysOption())
     .action(async (file: string, flags: ImportFlags) => {
       checkPrefix(command, shell, flags.prefix);
       if (file === "-") reserveStandardInput(command, shell, "the keys");

@@ -1,11 +1,11 @@
 import { isUtf8 } from "node:buffer";
-import { keyBytesMax, ttlMsMin } from "@quorate/services/values";
-import { type EtcdKeysFlag, findEtcdKeyProblem } from "../../etcd-keys.ts";
+import { keyBytesMax, ttlMsMin, findEtcdKeyProblem } from "@quorate/services/values";
 import type { SourceEntry } from "./formats.ts";
 import { BadRecord, type Position } from "./json-records.ts";
 
 /** The flags of `quorate import` that decide what is stored for an entry. */
-export interface MappingFlags extends EtcdKeysFlag {
+export interface MappingFlags {
+  readonly allowEtcdKeys?: true;
   readonly prefix?: string;
   readonly destPrefix?: string;
   /** A number is a TTL in milliseconds. */
@@ -55,7 +55,7 @@ export function mapEntry(entry: SourceEntry, flags: MappingFlags, valueBytesMax:
   }
   const keyBytes = Buffer.byteLength(key);
   if (keyBytes === 0 || keyBytes > keyBytesMax) return excludeByLength(key, keyBytes);
-  const reserved = findEtcdKeyProblem(key, flags);
+  const reserved = flags.allowEtcdKeys ? undefined : findEtcdKeyProblem(key);
   if (reserved !== undefined) return skipOrReject(reserved, "pass --allow-etcd-keys if the key is not one of its own");
   if (value.length > valueBytesMax) {
     const problem = `the value of key ${quoteKey(key)} must be at most ${valueBytesMax} bytes, got ${value.length}`;
