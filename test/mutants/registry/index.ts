@@ -26,6 +26,7 @@ import { durability } from "./durability.ts";
 import { effectLimits } from "./effect-limits.ts";
 import { effects } from "./effects.ts";
 import { etcd } from "./etcd.ts";
+import { etcdKeys } from "./etcd-keys.ts";
 import { etcdStatus } from "./etcd-status.ts";
 import { failover } from "./failover.ts";
 import { failures } from "./failures.ts";
@@ -150,6 +151,7 @@ export const mutants: readonly Mutant[] = [
   ...limits,
   ...recovery,
   ...clientFaults,
+  ...etcdKeys,
   ...etcdStatus,
   ...etcd,
 ];

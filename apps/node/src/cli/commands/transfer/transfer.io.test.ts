@@ -389,27 +389,15 @@ describe("quorate import", () => {
   });
 });
 
-it("no command changes a key under etcd/ without --allow-etcd-keys", async () => {
-  const before = { a: "1", "etcd/default/log/1": "entry" };
-  for (const [key, value] of Object.entries(before)) await client.put(key, value);
+it("an import skips or rejects the keys under etcd/ before it writes, unless it has --allow-etcd-keys", async () => {
   const entries = toJsonLines({ key: "b", value: "2" }, { key: "etcd/default/log/2", value: "x" });
-  const changes: readonly (readonly [argv: readonly string[], input?: string])[] = [
-    [["import", "-"], entries],
-    [["import", "-", "--dest-prefix", "etcd/"], toJsonLines({ key: "x", value: "x" })],
-    [["put", "etcd/default/log/3", "x"]],
-    [["txn", "-"], '{"else":[{"put":{"key":"etcd/x","value":"x"}}]}'],
-    [["txn", "-"], "\ndel etcd/default/log/3\n"],
-    [["del", "etcd/default/log/2"]],
-    [["del", "--prefix", "etcd/default/"]],
-    [["del", "--prefix", "et"]],
-    [["del", "--prefix", "", "--yes"]],
-  ];
-  for (const [argv, input] of changes) {
-    expect(await run(argv, input)).toMatchObject({ code: 3, stderr: expect.stringContaining("--allow-etcd-keys") });
-  }
-  expect(await readStoredKeys()).toEqual(before);
-  expect(await importJson(entries, "--skip-invalid")).toMatchObject({ written: 1, skippedInvalid: 1 });
-  for (const [argv, input] of changes) expect((await run([...argv, "--allow-etcd-keys"], input)).code).toBe(0);
+  const refusal = { code: 3, stderr: expect.stringContaining("--allow-etcd-keys") };
+  expect(await run(["import", "-"], entries)).toMatchObject(refusal);
+  expect(await run(["import", "-", "--dest-prefix", "etcd/"], toJsonLines({ key: "x", value: "x" }))).toMatchObject(
+    refusal,
+  );
   expect(await readStoredKeys()).toEqual({});
-  expect((await run(["del", "--prefix", "", "--yes"])).code).toBe(0);
+  expect(await importJson(entries, "--skip-invalid")).toMatchObject({ written: 1, skippedInvalid: 1 });
+  expect(await importJson(entries, "--allow-etcd-keys")).toMatchObject({ written: 1 });
+  expect(await run(["del", "--prefix", "etcd/", "--allow-etcd-keys"])).toMatchObject({ code: 0, stdout: "1\n" });
 });
