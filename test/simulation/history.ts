@@ -21,10 +21,7 @@ export class History {
   }
 
   /** Creates a request with a new id. */
-  createRequest(
-    success: readonly Step[],
-    rest: Partial<Pick<Request, "conditions" | "failure" | "isFunction">> = {},
-  ): Request {
+  createRequest(success: readonly Step[], rest: Partial<Pick<Request, "conditions" | "failure">> = {}): Request {
     return { id: ++this.#lastId, conditions: [], success, failure: [], ...rest };
   }
 

@@ -30,8 +30,6 @@ export interface Request {
   readonly conditions: readonly Condition[];
   readonly success: readonly Step[];
   readonly failure: readonly Step[];
-  /** Whether the steps run in a function, whose commit compares the keys that it has read. */
-  readonly isFunction?: boolean;
 }
 
 /** `["ok" | "failed", ...one result per step]`, or a single {@link Rejection}. */
@@ -138,7 +136,7 @@ function applyStep(
       return value ?? { rejection: "missing" };
     case "put": {
       if (step.lease !== undefined && step.lease in store) return { rejection: "no-lease" };
-      if (!isCompared(request, subject)) remove(store, subject);
+      if (!isCompared(request, step)) remove(store, subject);
       store[subject] = seen.has(String(request.id)) ? String(request.id) : unseen;
       const lease = step.ttlMs === undefined ? step.lease : ttlLeaseOf(request, subject);
       if (lease !== undefined) store[`${subject}@`] = lease;
@@ -171,9 +169,10 @@ function applyStep(
 }
 
 /** Whether a request depends on a key's value, so that a put keeps the key's TTL or lease (R70). */
-function isCompared({ conditions, success, isFunction }: Request, key: string): boolean {
-  if (isFunction !== true) return conditions.some(({ subject }) => subject === key);
-  return readKinds.has(success.find(({ subject }) => subject === key)!.kind);
+function isCompared({ conditions, success, failure }: Request, put: Step): boolean {
+  const branch = success.includes(put) ? success : failure;
+  const isRead = branch.some(({ kind, subject }) => subject === put.subject && readKinds.has(kind));
+  return isRead || conditions.some(({ subject }) => subject === put.subject);
 }
 
 function remove(store: Record<string, string>, subject: string): void {

@@ -258,12 +258,12 @@ export class StoreWorkload {
         const kinds = ["get", "require", "put", "delete", "read", "deposit", "take", "drain", "drain"] as const;
         return {
           send: sendAsTxnFunction,
-          request: history.createRequest(this.#randomSteps(kinds), { isFunction: true }),
+          request: history.createRequest(this.#randomSteps(kinds)),
         };
       }
       case "update": {
         const read = { kind: stream.pick(["get", "get", "require"] as const), subject: key };
-        const request = history.createRequest([read, { kind: "put", subject: key }], { isFunction: true });
+        const request = history.createRequest([read, { kind: "put", subject: key }]);
         return { send: sendUpdate, request };
       }
       case "snapshot":

@@ -68,6 +68,8 @@ interface RegisterAccess {
   /** The result of the first read. */
   found: Promise<TxnStepAnswer> | undefined;
   readonly steps: TxnStep[];
+  /** Whether the function has read its own write of the key. */
+  isReadBack?: true;
 }
 
 /**
@@ -112,6 +114,18 @@ export class TransactionRun implements Transaction {
     });
   }
 
+  /**
+   * The operations of the commit. A node keeps the expiry of a key that the transaction compares or reads (R70), so a
+   * read that the buffered writes have answered is repeated there if a put depends on it.
+   */
+  get commitSteps(): readonly TxnStep[] {
+    const readBack = [...this.subjects.values()].filter(
+      ({ isReadBack, readRevision, steps }) =>
+        isReadBack === true && readRevision === undefined && steps.at(-1)?.kind === "put",
+    );
+    return [...this.steps, ...readBack.map(({ readStep }) => readStep)];
+  }
+
   /** The operations that reread the read set. */
   get rereadSteps(): readonly TxnStep[] {
     return this.readSet.map(({ readStep }) => readStep);
@@ -146,8 +160,10 @@ export class TransactionRun implements Transaction {
     return this.startOperation(options, async () => {
       const access = this.getKeyAccess(key);
       const last = access.steps.at(-1);
-      if (last !== undefined)
+      if (last !== undefined) {
+        access.isReadBack = true;
         return "value" in last ? { value: new Uint8Array(last.value), revision: "", version: 0 } : undefined;
+      }
       const found = await this.readCached(access);
       if (found.kind !== "get" || found.value === undefined) return undefined;
       return { value: new Uint8Array(found.value), revision: found.revision, version: found.version };

@@ -66,7 +66,7 @@ async function runAndCommit<Result>(
     run.isCommitting = true;
     // A single read is atomic by itself.
     const isValid = run.steps.length === 0 && (run.compare.length <= 1 || run.isSnapshot);
-    const { succeeded, results } = isValid ? valid : await sendIfUnchanged(run, send, { success: run.steps });
+    const { succeeded, results } = isValid ? valid : await sendIfUnchanged(run, send, { success: run.commitSteps });
     return succeeded ? { kind: "done", result: acted.value } : { kind: "changed", reread: results };
   }
   if (run.isStale) return { kind: "changed", reread: [] };

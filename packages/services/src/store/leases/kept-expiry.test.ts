@@ -16,6 +16,13 @@ const txnOf = (compare: readonly object[], ...puts: readonly object[]) =>
 const txn = (node: StoreNode, ...parts: Parameters<typeof txnOf>) =>
   runTxn(node, { txn: txnOf(...parts) }, deadlineOf(node));
 
+/** Runs steps without a comparison. */
+const runSteps = (node: StoreNode, ...steps: readonly object[]) =>
+  // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
+  runTxn(node, { txn: readTxnDocument({ then: steps }, JSON.stringify) }, deadlineOf(node));
+const getStep = { get: { key: "k" } };
+const putStep = (removes?: true) => ({ put: { key: "k", value: "v", ttlMs: removes && "none" } });
+
 type Rewrite = (node: StoreNode, revision: string, removes?: true) => Promise<unknown>;
 const noExpiry = { kind: "noExpiry" } as const;
 
@@ -37,6 +44,8 @@ const rewrites: Readonly<Record<string, Rewrite>> = {
     txn(node, [{ key: "k", revision }], { ttlMs: removes && "none" }, { key: "other" }),
   "a transaction that compares the value, and writes twice": (node, _, removes) =>
     txn(node, [{ key: "k", value: "v" }], { ttlMs: removes && "none" }, {}),
+  "a transaction that gets the key before its put": (node, _, removes) => runSteps(node, getStep, putStep(removes)),
+  "a transaction that gets the key after its put": (node, _, removes) => runSteps(node, putStep(removes), getStep),
 };
 
 describe.each(Object.entries(rewrites))("R70: %s", (_, rewrite) => {
@@ -89,15 +98,21 @@ it("R70: a TTL that is set and kept in one transaction counts from that transact
   await expectExpiry(cluster, "n1", "k", dueMs);
 });
 
-it("R70: a transaction removes the TTL of a key that it does not compare", async () => {
+it("R70: a transaction removes the TTL of a key that it neither compares nor reads", async () => {
   const node = (await startStoreCluster(names)).node("n1");
   await write(node, "k", { expiry: { ttlMs } });
   await txn(node, [{ key: "other", absent: true }], {});
   expect(await read(node, "k")).toMatchObject({ version: 2, tag: undefined });
 });
 
-it("a forwarded transaction that keeps an expiry names a machine that no older coordinator has", () => {
-  const request = encodeRequest({ machines: [] }, txnOf([{ key: "k", value: "v" }], {}));
-  expect(request.toString()).toContain('"machines":[["","expiry"]]');
+it("a forwarded transaction that keeps the expiry of a key that it reads names a machine that no older coordinator has", () => {
+  // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
+  const request = encodeRequest({ machines: [] }, readTxnDocument({ then: [getStep, putStep()] }, JSON.stringify));
+  expect(request.toString()).toContain('"machines":[["","read expiry"]]');
+  expect(decodeRequest(request).machines).toEqual([]);
+});
+
+it("accepts the marker with which the previous release forwards a transaction that keeps an expiry", () => {
+  const request = encodeRequest({ machines: [["", "expiry"]] }, txnOf([{ key: "k", value: "v" }], {}));
   expect(decodeRequest(request).machines).toEqual([]);
 });

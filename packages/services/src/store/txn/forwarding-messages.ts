@@ -10,8 +10,8 @@ import {
 } from "@quorate/protos/codecs";
 import type { KeySharing } from "@quorate/replica";
 import { decodeJson, encodeJson, peerProtocol } from "../base/commands.ts";
-import { keepsExpiry } from "./plan.ts";
 import type { Slot } from "./forwarding-session.ts";
+import { keysKeepingExpiry } from "./plan.ts";
 
 // The messages between a node and the coordinator of its transactions. They reuse the client session's encoding. Pure.
 
@@ -58,8 +58,11 @@ export interface ForwardingHeader {
  */
 const leasesMarker = ["", "leases"] as const;
 
-/** Marks a transaction whose puts keep a TTL or lease. */
-const expiryMarker = ["", "expiry"] as const;
+/** Marks a transaction whose puts keep the TTL or lease of a key that it reads, which the previous release would remove. */
+const readExpiryMarker = ["", "read expiry"] as const;
+
+/** The previous release sends `expiry` if a put keeps the TTL or lease of a compared key. */
+const expiryMarkers: ReadonlySet<string> = new Set([",expiry", readExpiryMarker.join()]);
 
 const format = peerProtocol.transaction;
 
@@ -89,13 +92,18 @@ const writer = new WireWriter();
 
 export function encodeRequest(header: ForwardingHeader, txn: Txn<TxnStep>): Buffer {
   const machines = header.leases === undefined ? [...header.machines] : [leasesMarker, ...header.machines];
-  if ([...txn.success, ...txn.failure].some((step) => keepsExpiry(txn, step))) machines.push(expiryMarker);
+  if (readsAndPuts(txn.success) || readsAndPuts(txn.failure)) machines.push(readExpiryMarker);
   const json = encodeJson({ ...header, machines });
   const prefix = Buffer.of(format, 0, 0, 0, 0);
   prefix.writeUInt32BE(json.length, 1);
   writer.reset();
   writeRequest(writer, 0, 0, txn);
   return Buffer.concat([prefix, json, writer.finish()]);
+}
+
+function readsAndPuts(branch: Txn<TxnStep>["success"]): boolean {
+  const read = keysKeepingExpiry([], branch);
+  return branch.some((step) => step?.kind === "put" && read.has(step.key));
 }
 
 /** Throws if the request is malformed or has an unknown format. */
@@ -108,7 +116,7 @@ export function decodeRequest(request: Uint8Array): ForwardingHeader & { readonl
   const header = decodeJson<ForwardingHeader>(bytes.subarray(5, end));
   const machines = header.leases === undefined ? header.machines : header.machines.slice(1);
   // An unknown marker stays, so that this node declines the request.
-  return { ...header, machines: machines.filter((machine) => machine.join() !== expiryMarker.join()), txn };
+  return { ...header, machines: machines.filter((machine) => !expiryMarkers.has(machine.join())), txn };
 }
 
 export function encodeResult(result: SessionResult): Buffer {

@@ -64,9 +64,14 @@ export function leaseRegistersOf({ success, failure }: Plan): readonly string[] 
   return [...new Set([...success, ...failure].flatMap(({ lease }) => (lease ? [leasePrefix + lease] : [])))];
 }
 
-/** Whether a step is a put that keeps its key's TTL or lease, because the transaction depends on that key (R70). */
-export function keepsExpiry({ compare }: Txn<TxnStep>, step: TxnStep | undefined): boolean {
-  return step?.kind === "put" && compare.some(({ key }) => key === step.key);
+/** The keys whose TTL or lease the puts of a branch keep, because the transaction compares or the branch reads them (R70). */
+export function keysKeepingExpiry(
+  compare: Txn<TxnStep>["compare"],
+  branch: Txn<TxnStep>["success"],
+): ReadonlySet<string> {
+  const keys = new Set(compare.map(({ key }) => key));
+  for (const step of branch) if (step?.kind === "get") keys.add(step.key);
+  return keys;
 }
 
 /** The operations of both branches. */

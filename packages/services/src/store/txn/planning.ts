@@ -16,7 +16,7 @@ import {
   type Plan,
   type StepOutcome,
   isInstanceStep,
-  keepsExpiry,
+  keysKeepingExpiry,
   revisionAndVersionOf,
 } from "./plan.ts";
 import type { RetryPriorities } from "./priorities.ts";
@@ -58,12 +58,14 @@ export async function validateTransaction(node: TxnContext, txn: Txn<TxnStep>, d
   }
   if (txn.retry !== undefined) checkText("retry.id", txn.retry.id, retryIdBytesMax);
   const compare = txn.compare.map((comparison) => planComparison(node, comparison));
-  const planStep = (step: TxnStep | undefined): Promise<Operation> =>
-    isInstanceStep(step)
-      ? node.instanceSteps.plan(node.caller, step, txn.preview, deadline)
-      : planKeyStep(node, step, keepsExpiry(txn, step));
-  const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
-    Promise.all(steps.map(planStep));
+  const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> => {
+    const kept = keysKeepingExpiry(txn.compare, steps);
+    const planStep = (step: TxnStep | undefined): Promise<Operation> =>
+      isInstanceStep(step)
+        ? node.instanceSteps.plan(node.caller, step, txn.preview, deadline)
+        : planKeyStep(node, step, kept);
+    return Promise.all(steps.map(planStep));
+  };
   const [success, failure] = await Promise.all([planOperations(txn.success), planOperations(txn.failure)]);
   return { txn, compare, success, failure, needsRevisions: isRetriedPut(txn) };
 }
@@ -138,7 +140,7 @@ const operators = {
 async function planKeyStep(
   node: TxnContext,
   step: Exclude<TxnStep, InstanceStep> | undefined,
-  isKept: boolean,
+  kept: ReadonlySet<string>,
 ): Promise<Operation> {
   switch (step?.kind) {
     case undefined:
@@ -150,7 +152,7 @@ async function planKeyStep(
       return { register: registerOfKey(step.key), mayChange: false, evaluate: evaluateGet };
     case "put": {
       const put = planPut(node, step.key, step.value, undefined);
-      return isKept ? keepingExpiry(node, put) : put;
+      return kept.has(step.key) ? keepingExpiry(node, put) : put;
     }
     case "expiringPut":
       if (step.expiry === undefined) throw invalidArgument("expiry", "`expiring_put` must set `lease` or `ttl_ms`");
