@@ -48,3 +48,6 @@ export const operatePath: string = all.Session.Operate.path;
 
 /** The metadata key, and HTTP header, with which a call names the only cluster that may serve it. */
 export const clusterIdKey = "quorate-cluster-id";
+
+/** The metadata key, and HTTP header, with which a call asks for the keys of quorate-etcd. Its value is `true` or `false`. */
+export const etcdKeysKey = "quorate-allow-etcd-keys";

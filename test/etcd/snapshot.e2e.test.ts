@@ -31,7 +31,7 @@ function createSnapshot(prefix: string, store = new TestStore()): Promise<Snapsh
 }
 
 function clientOf(cluster: Cluster): Client {
-  const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
+  const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs, allowEtcdKeys: true });
   onTestFinished(() => client.close());
   return client;
 }

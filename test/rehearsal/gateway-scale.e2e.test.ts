@@ -65,7 +65,7 @@ async function checkStart(cluster: Cluster, valueBytes: number): Promise<void> {
 }
 
 function countRegisters(cluster: Cluster): Promise<number> {
-  return withClient({ endpoints: cluster.endpoints() }, async (client) => {
+  return withClient({ endpoints: cluster.endpoints(), allowEtcdKeys: true }, async (client) => {
     let count = 0;
     for await (const _ of client.listKeys({ prefix: "etcd/" })) count++;
     return count;

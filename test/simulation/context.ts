@@ -59,11 +59,14 @@ export class ClientProcess extends Owner {
   }
 
   #connect(): Client {
-    return connectWith(this.transport, {
-      endpoints: this.endpoints,
-      discovery: this.#discovery,
-      timeoutMs: longTimeoutMs * this.#slowdown,
-    }).client;
+    return connectWith(
+      { ...this.transport, allowEtcdKeys: true },
+      {
+        endpoints: this.endpoints,
+        discovery: this.#discovery,
+        timeoutMs: longTimeoutMs * this.#slowdown,
+      },
+    ).client;
   }
 }
 

@@ -45,7 +45,10 @@ async function openGateways(
       return response;
     };
     // These are the settings of a member's client.
-    const { client } = connectWith(host.transport, { endpoints: host.endpoints, discovery: false, timeoutMs: 2_000 });
+    const { client } = connectWith(
+      { ...host.transport, allowEtcdKeys: true },
+      { endpoints: host.endpoints, discovery: false, timeoutMs: 2_000 },
+    );
     const options = { client, transport, namespace: "test", name: `g${index}`, clientUrls: [], peerUrl: String(index) };
     gateways.push(await host.spawn(() => openGateway({ ...options, onError() {}, onFatal() {} })));
   }

@@ -8,6 +8,7 @@ import type { AuthListRequest as _quorate_v1_AuthListRequest, AuthListRequest__O
 import type { AuthListResponse as _quorate_v1_AuthListResponse, AuthListResponse__Output as _quorate_v1_AuthListResponse__Output } from './quorate/v1/AuthListResponse.ts';
 import type { AuthStatusRequest as _quorate_v1_AuthStatusRequest, AuthStatusRequest__Output as _quorate_v1_AuthStatusRequest__Output } from './quorate/v1/AuthStatusRequest.ts';
 import type { AuthStatusResponse as _quorate_v1_AuthStatusResponse, AuthStatusResponse__Output as _quorate_v1_AuthStatusResponse__Output } from './quorate/v1/AuthStatusResponse.ts';
+import type { NamespaceSeal as _quorate_v1_NamespaceSeal, NamespaceSeal__Output as _quorate_v1_NamespaceSeal__Output } from './quorate/v1/NamespaceSeal.ts';
 import type { Permission as _quorate_v1_Permission, Permission__Output as _quorate_v1_Permission__Output } from './quorate/v1/Permission.ts';
 import type { PermissionOfRole as _quorate_v1_PermissionOfRole, PermissionOfRole__Output as _quorate_v1_PermissionOfRole__Output } from './quorate/v1/PermissionOfRole.ts';
 import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Output as _quorate_v1_ResponseHeader__Output } from './quorate/v1/ResponseHeader.ts';
@@ -33,6 +34,7 @@ export interface ProtoGrpcType {
       AuthListResponse: MessageTypeDefinition<_quorate_v1_AuthListResponse, _quorate_v1_AuthListResponse__Output>
       AuthStatusRequest: MessageTypeDefinition<_quorate_v1_AuthStatusRequest, _quorate_v1_AuthStatusRequest__Output>
       AuthStatusResponse: MessageTypeDefinition<_quorate_v1_AuthStatusResponse, _quorate_v1_AuthStatusResponse__Output>
+      NamespaceSeal: MessageTypeDefinition<_quorate_v1_NamespaceSeal, _quorate_v1_NamespaceSeal__Output>
       Permission: MessageTypeDefinition<_quorate_v1_Permission, _quorate_v1_Permission__Output>
       PermissionOfRole: MessageTypeDefinition<_quorate_v1_PermissionOfRole, _quorate_v1_PermissionOfRole__Output>
       ResponseHeader: MessageTypeDefinition<_quorate_v1_ResponseHeader, _quorate_v1_ResponseHeader__Output>

@@ -169,6 +169,7 @@ export type { MemberWatchResponse, MemberWatchResponse__Output as MemberWatchRes
 export type { MemoryPart, MemoryPart__Output as MemoryPartReceived } from "./quorate/v1/MemoryPart.ts";
 export type { MemoryPlan, MemoryPlan__Output as MemoryPlanReceived } from "./quorate/v1/MemoryPlan.ts";
 export type { Met, Met__Output as MetReceived } from "./quorate/v1/Met.ts";
+export type { NamespaceSeal, NamespaceSeal__Output as NamespaceSealReceived } from "./quorate/v1/NamespaceSeal.ts";
 export type { NodeActivation, NodeActivation__Output as NodeActivationReceived } from "./quorate/v1/NodeActivation.ts";
 export type { Nothing, Nothing__Output as NothingReceived } from "./quorate/v1/Nothing.ts";
 export type { Observed, Observed__Output as ObservedReceived } from "./quorate/v1/Observed.ts";

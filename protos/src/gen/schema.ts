@@ -76,7 +76,7 @@ export const schema: Namespace = {
             },
             "AuthChangeRequest": {
               "oneofs": {
-                "change": { "oneof": [ "enabled", "addUser", "deleteUser", "giveRole", "takeRole", "addToken", "revokeToken", "addRole", "deleteRole", "grant", "revoke", "restrict" ] }
+                "change": { "oneof": [ "enabled", "addUser", "deleteUser", "giveRole", "takeRole", "addToken", "revokeToken", "addRole", "deleteRole", "grant", "revoke", "restrict", "seal" ] }
               },
               "fields": {
                 "enabled": { "type": "bool", "id": 1 },
@@ -90,7 +90,8 @@ export const schema: Namespace = {
                 "deleteRole": { "type": "string", "id": 9 },
                 "grant": { "type": "PermissionOfRole", "id": 10 },
                 "revoke": { "type": "PermissionOfRole", "id": 11 },
-                "restrict": { "type": "Restriction", "id": 12 }
+                "restrict": { "type": "Restriction", "id": 12 },
+                "seal": { "type": "NamespaceSeal", "id": 13 }
               }
             },
             "Restriction": {
@@ -98,6 +99,12 @@ export const schema: Namespace = {
                 "enabled": { "type": "bool", "id": 1 },
                 "readableKey": { "type": "string", "id": 2 },
                 "joinUrls": { "rule": "repeated", "type": "string", "id": 3 }
+              }
+            },
+            "NamespaceSeal": {
+              "fields": {
+                "enabled": { "type": "bool", "id": 1 },
+                "namespace": { "type": "string", "id": 2 }
               }
             },
             "RoleOfUser": {

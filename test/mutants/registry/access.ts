@@ -97,8 +97,8 @@ export const access: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/store/auth/readable-ranges.ts",
-        from: "coversPrefix(spans, prefix) ?",
-        to: "spans.length > 0 ?",
+        from: "= coversPrefix(spans, prefix);",
+        to: "= spans.length > 0;",
       },
     ],
     killer: byTest(accessTest, "filters a list to the readable keys, without revealing others through page cursors"),

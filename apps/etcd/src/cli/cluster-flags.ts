@@ -3,6 +3,7 @@ import { findMisspelledVariable, resolveToken } from "@quorate/node/internal";
 import { messageOf } from "@quorate/primitives";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { UsageError, parseBoolean } from "./flag-values.ts";
+import { readOwnToken } from "./own-token.ts";
 
 /** The flags that select a quorate cluster and a namespace in it. */
 export interface ClusterFlags {
@@ -51,7 +52,10 @@ export async function connectCluster(flags: ClusterFlags): Promise<Client> {
     .map((url) => url.trim());
   try {
     const discovery = flags.discovery && !/^(false|0)$/.test(process.env["QUORATE_DISCOVERY"] ?? "");
-    return connect({ endpoints, discovery, tls, token: await readToken(flags, process.env) });
+    // A token would take precedence over the certificate.
+    const token =
+      (await readToken(flags, process.env)) ?? (cert === undefined ? await readOwnToken(process.env) : undefined);
+    return connect({ endpoints, discovery, tls, token, allowEtcdKeys: true });
   } catch (error) {
     throw new UsageError(`invalid settings for the quorate cluster: ${messageOf(error)}`, { cause: error });
   }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
+import { sealNamespace } from "../gateway/auth/seal.ts";
 import type { Connection } from "../migration/connection.ts";
 import { withDestination } from "../migration/destination.ts";
 import { Migration } from "../migration/migration.ts";
@@ -58,7 +59,8 @@ async function migrate(flags: MigrateFlags): Promise<void> {
     });
     await checkCluster(client);
     const quotaBytes = flags.quotaBackendBytes || undefined;
-    await withDestination({ client, namespace, quotaBytes, ...terminal }, async (destination) => {
+    const closeNativePorts = (isClosed: boolean) => sealNamespace(client, namespace, isClosed);
+    await withDestination({ client, namespace, quotaBytes, closeNativePorts, ...terminal }, async (destination) => {
       const migration = new Migration({ ...destination, ...terminal, source, passwords, skipsAuth });
       await migration.copy();
       await (flags.finish ? migration.finish() : follow(migration));

@@ -1,6 +1,7 @@
 import { expandHome } from "@quorate/node/internal";
 import { shellQuote } from "@quorate/primitives";
 import { Command, Option } from "commander";
+import { sealNamespace } from "../gateway/auth/seal.ts";
 import { restoreSnapshot } from "../migration/restore.ts";
 import { checkQuota, verifySnapshot } from "../snapshot/file.ts";
 import { type StagedSettings, stageSnapshot } from "../snapshot/staging.ts";
@@ -94,7 +95,8 @@ async function restoreIntoCluster(path: string, flags: RestoreFlags): Promise<vo
     const file = await verifySnapshot(path);
     await checkCluster(client);
     const quotaBytes = flags.quotaBackendBytes || undefined;
-    const origin = await restoreSnapshot(file, { client, namespace, quotaBytes, ...terminal });
+    const closeNativePorts = (isClosed: boolean) => sealNamespace(client, namespace, isClosed);
+    const origin = await restoreSnapshot(file, { client, namespace, quotaBytes, closeNativePorts, ...terminal });
     if (origin?.checksum !== file.checksum || !origin.isUnchanged)
       throw new Error(
         `the namespace ${namespace} has already been written to; restore into a new --namespace or --data-dir`,

@@ -54,11 +54,15 @@ async function runVoter(flags: MemberFlags, settings: NodeSettings, lifetime: Li
     const memberId = await Promise.race([node.ready, lifetime.stopped.then(() => undefined)]);
     signal.throwIfAborted();
     const { client, membership } = node;
-    await restoreAtStart({ dataDir, nodeName, client, namespace, quotaBytes, signal, log });
+    // With a peer CA, every caller of the peer port has a member's certificate.
+    const closeNativePorts =
+      settings.tls?.clientCertAuth === true ? undefined : (isClosed: boolean) => node.restrictPeerPort(isClosed);
+    const ports = { closeNativePorts, requiresCertificates: flags.trustedCaFile !== undefined };
+    await restoreAtStart({ dataDir, nodeName, client, namespace, quotaBytes, signal, log, ...ports });
     return {
       client,
-      // With a peer CA, every caller of the peer port has a member's certificate.
-      membership: settings.tls?.clientCertAuth === true ? { ...membership, restrictPeerPort: undefined } : membership,
+      membership,
+      closeNativePorts,
       memberId,
       nodeMetrics: () => node.metrics(),
       forwardingUrlOf: (urls) => forwardingUrlOf(urls, settings.url),

@@ -6,6 +6,7 @@ import type { Logger } from "pino";
 import { collectDefaultMetrics } from "prom-client";
 import type { Gateway, GatewayOptions } from "../gateway/api.ts";
 import { ExposureRefusal } from "../gateway/auth/port-guard.ts";
+import { ignoreOlderCluster, sealNamespace } from "../gateway/auth/seal.ts";
 import { openGateway } from "../gateway/gateway.ts";
 import { RecoveryRefusal } from "../gateway/recovery.ts";
 import { StartRefusal } from "../member/settings.ts";
@@ -32,7 +33,7 @@ import {
 const shutdownGraceMs = 8_000;
 
 /** The cluster behind a gateway. */
-interface Backend extends Pick<GatewayOptions, "client" | "membership" | "memberId"> {
+interface Backend extends Pick<GatewayOptions, "client" | "membership" | "memberId" | "closeNativePorts"> {
   readonly nodeMetrics?: () => Promise<string>;
   /** Selects the URL to which other gateways forward writes. By default, it is the first client URL. */
   readonly forwardingUrlOf?: (clientUrls: readonly string[]) => string;
@@ -50,7 +51,11 @@ export async function serve(flags: ServeFlags): Promise<void> {
       `ignoring ${ignored.join(", ")}; use flags instead of ETCD_* variables, or pass --data-dir to run a member`,
     );
   lifetime.log.info({ endpoints: client.endpoints }, "running as a standalone gateway");
-  await runGateway(flags, files, budget, lifetime, () => Promise.resolve({ client })).finally(() => client.close());
+  const closeNativePorts = (isClosed: boolean) =>
+    sealNamespace(client, flags.namespace, isClosed).catch(ignoreOlderCluster);
+  await runGateway(flags, files, budget, lifetime, () => Promise.resolve({ client, closeNativePorts })).finally(() =>
+    client.close(),
+  );
 }
 
 /** Listens, opens the backend, and serves until the lifetime ends. */

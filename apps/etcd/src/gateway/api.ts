@@ -22,8 +22,6 @@ export interface Membership {
   updateMember(request: wire.MemberUpdateRequest): Promise<void>;
   removeMember(id: bigint): Promise<void>;
   promoteMember(id: bigint): Promise<void>;
-  /** Sets whether the callers of the members' peer ports need credentials. */
-  readonly restrictPeerPort?: ((isRestricted: boolean) => Promise<void>) | undefined;
 }
 
 /** What the recovery of a rescued namespace gives up only with the operator's consent (E10). */
@@ -40,6 +38,8 @@ export interface GatewayOptions {
   readonly memberId?: bigint | undefined;
   /** Undefined for a standalone gateway, which cannot change the cluster. */
   readonly membership?: Membership | undefined;
+  /** Sets whether callers need credentials to reach the namespace at the nodes' own ports. Undefined if they always do. */
+  readonly closeNativePorts?: ((isClosed: boolean) => Promise<void>) | undefined;
   /** Whether the client port requires certificates. */
   readonly requiresCertificates?: boolean | undefined;
   /** A client URL that only authentication protects. The gateway fails if it finds that disabled. */

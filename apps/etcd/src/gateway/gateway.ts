@@ -16,7 +16,7 @@ import type {
 } from "./api.ts";
 import { Access } from "./auth/access.ts";
 import { authCalls } from "./auth/calls.ts";
-import { PortGuard } from "./auth/port-guard.ts";
+import { ExposureRefusal, PortGuard } from "./auth/port-guard.ts";
 import { isSignedRequest, signedRequest } from "./auth/tokens.ts";
 import { watchAccess } from "./auth/watch-access.ts";
 import { clusterCalls } from "./cluster.ts";
@@ -58,13 +58,17 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
 }
 
 async function checkPorts(gateway: Services, { onError }: GatewayOptions): Promise<Gateway> {
-  const refusal = gateway.guard.findRefusal();
-  if (refusal !== undefined) {
-    await gateway.close();
-    throw refusal;
+  let refusal = gateway.guard.findRefusal();
+  if (refusal === undefined) {
+    await gateway.guard.update().catch((error: unknown) => {
+      if (error instanceof QuorateError && error.reason === "INVALID_ARGUMENT")
+        refusal = new ExposureRefusal(error.message);
+      else onError("restrict", error);
+    });
   }
-  await gateway.guard.updatePeerPort().catch((error: unknown) => onError("restrict", error));
-  return gateway;
+  if (refusal === undefined) return gateway;
+  await gateway.close();
+  throw refusal;
 }
 
 class Services implements Gateway {
@@ -84,7 +88,7 @@ class Services implements Gateway {
   readonly #streams = new Set<Stream>();
   readonly #health: Health;
   readonly #refreshAlarm: () => void;
-  readonly #updatePeerPort: () => void;
+  readonly #updatePorts: () => void;
   readonly #closing = new AbortController();
   #hasFailed = false;
 
@@ -132,7 +136,7 @@ class Services implements Gateway {
     });
     this.#repeat("monitor", checkIntervalMs, () => health.monitor());
     this.#repeat("takeover", checkIntervalMs, () => leadership.monitor());
-    this.#updatePeerPort = this.#repeat("restrict", restrictionIntervalMs, () => this.guard.updatePeerPort());
+    this.#updatePorts = this.#repeat("restrict", restrictionIntervalMs, () => this.guard.update());
     this.#refreshAlarm = this.#repeat("alarm", alarmIntervalMs, () => health.quota.refresh());
     this.#refreshAlarm();
   }
@@ -201,8 +205,7 @@ class Services implements Gateway {
     const refusal = this.guard.findRefusal();
     if (refusal !== undefined) return this.#fail(refusal);
     if (this.#replica.store.migration !== undefined) this.#stopStreams();
-    this.guard.observe();
-    if (this.guard.isOutdated) this.#updatePeerPort();
+    if (this.guard.isOutdated) this.#updatePorts();
     this.#hub.dispatch();
     if (this.#health.observe()) this.#refreshAlarm();
     if (this.#compactor.isUrgent) this.#compactNow();

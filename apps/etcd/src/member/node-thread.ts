@@ -31,7 +31,6 @@ export class NodeThread {
     updateMember: (request) => this.#call("updateMember", [request]),
     removeMember: (id) => this.#call("removeMember", [id]),
     promoteMember: (id) => this.#call("promoteMember", [id]),
-    restrictPeerPort: (isRestricted) => this.#call("restrictPeerPort", [isRestricted]),
   };
   readonly #worker: Worker;
   /** The node's client bounds the number and the duration of the calls. */
@@ -62,6 +61,11 @@ export class NodeThread {
     this.#worker.on("error", (cause) => this.#end(new Error(`the node failed: ${messageOf(cause)}`, { cause })));
     this.#worker.on("exit", (code) => this.#end(new Error(`the node's thread exited with code ${code}`)));
     void this.#ended.promise.then(onEnd);
+  }
+
+  /** Sets whether the callers of the members' peer ports need credentials. */
+  async restrictPeerPort(isRestricted: boolean): Promise<void> {
+    await this.#call("restrictPeerPort", [isRestricted]);
   }
 
   /** The node's Prometheus metrics. */

@@ -68,6 +68,7 @@ async function openWith({ settings, log: write, signal }: NodeContext, options: 
     log,
     logLevel,
     signal,
+    allowEtcdKeys: true,
     ...network,
     ...role,
     ...origin,
@@ -226,7 +227,14 @@ async function askUntilAnswered<Answer>(
 function connectToPeers(settings: NodeSettings, endpoints: readonly string[]): Client {
   const { peerCertFile: cert, peerKeyFile: key, peerTrustedCaFile: ca, peerAutoTls } = settings.tls ?? {};
   const tls = settings.tls && { cert, key, ca, insecureSkipVerify: peerAutoTls };
-  return connect({ endpoints, tls, token: settings.token, timeoutMs: requestTimeoutMs, discovery: false });
+  return connect({
+    endpoints,
+    tls,
+    token: settings.token,
+    timeoutMs: requestTimeoutMs,
+    discovery: false,
+    allowEtcdKeys: true,
+  });
 }
 
 async function hasQuorum(settings: NodeSettings, url: string): Promise<boolean> {

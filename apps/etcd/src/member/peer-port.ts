@@ -1,6 +1,7 @@
 import type { AuthChange } from "@quorate/client";
 import type { EmbeddedNode } from "@quorate/node";
 import type { Membership } from "../gateway/api.ts";
+import { ignoreOlderCluster, sealNamespace } from "../gateway/auth/seal.ts";
 import { rosterKey } from "../gateway/namespace.ts";
 import type { Roster } from "./roster.ts";
 import type { NodeSettings } from "./settings.ts";
@@ -38,9 +39,11 @@ export function withPeerPort(
       if (enabled) await publish().catch(() => undefined);
       return member;
     },
-    restrictPeerPort(isRestricted) {
+    async restrictPeerPort(isRestricted) {
+      // The namespace may have been migrated from an etcd with authentication.
+      if (enabled && !isRestricted) await sealNamespace(node, namespace, false).catch(ignoreOlderCluster);
       enabled = isRestricted;
-      return publish();
+      await publish();
     },
   };
 }

@@ -16,10 +16,11 @@ export interface Output {
 }
 
 /** Selects the namespace that a migration or a restore fills. */
-export type DestinationOptions = Output & Pick<GatewayOptions, "client" | "namespace" | "quotaBytes" | "signal">;
+export type DestinationOptions = Output &
+  Pick<GatewayOptions, "client" | "namespace" | "quotaBytes" | "signal" | "closeNativePorts" | "requiresCertificates">;
 
 /** An open namespace. */
-export interface Destination {
+export interface Destination extends Pick<GatewayOptions, "closeNativePorts"> {
   readonly log: Pick<StoreLog, "machine" | "submit" | "sync">;
   /** The ID of the quorate cluster. */
   readonly clusterId: string;
@@ -53,7 +54,7 @@ export async function withDestination<Result>(
   const close = (): void => void log.close();
   signal?.addEventListener("abort", close);
   try {
-    return await use({ log, clusterId, quotaBytes });
+    return await use({ log, clusterId, quotaBytes, closeNativePorts: options.closeNativePorts });
   } finally {
     signal?.removeEventListener("abort", close);
     await log.close();

@@ -52,8 +52,9 @@ export class Migration {
   async copy(): Promise<void> {
     const { source, report } = this.#options;
     // Problems with the accounts must show before anything changes.
-    await this.#readAccounts();
+    const accounts = await this.#readAccounts();
     await this.#beginOrResume();
+    await this.#protect(accounts);
     const first = this.#store.compactRevision;
     if (this.#store.revision === first) {
       for await (const page of source.pages(first)) {
@@ -122,6 +123,11 @@ export class Migration {
     return accounts;
   }
 
+  /** Must precede the first key or user of a source with these accounts (R79). */
+  async #protect({ isEnabled }: Accounts): Promise<void> {
+    if (isEnabled) await this.#options.closeNativePorts?.(true);
+  }
+
   #warnOnce(warning: string): void {
     if (!this.#warnings.has(warning)) this.#options.warn(warning);
     this.#warnings.add(warning);
@@ -132,6 +138,7 @@ export class Migration {
     const accounts = await withPasswords(await this.#readAccounts(), passwords);
     // An interrupted finish may have copied accounts that etcd no longer has.
     if (!hasAccounts(accounts) && !hasAccounts(this.#store.auth.accounts)) return;
+    await this.#protect(accounts);
     await this.#submit({ migrationAccounts: { source: this.#name, accounts, tokenKey: newTokenKey() } });
     const { users, roles, isEnabled } = accounts;
     report(

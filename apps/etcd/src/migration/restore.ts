@@ -104,6 +104,8 @@ async function load(file: SnapshotFile, context: Context): Promise<Origin> {
   await write({ migrationBegin: { source, revision } });
   if (unfinished !== undefined) report(`discarded the unfinished copy of ${unfinished}`);
   report(`restoring ${file.keys} keys, ${file.leases} leases and ${accounts.users.length} users`);
+  // The ports close before the first key or user is stored (R79).
+  if (accounts.isEnabled || context.requiresCertificates === true) await context.closeNativePorts?.(true);
   await write({ adopt: { clusterId: context.clusterId } });
   if (hasAccounts(accounts)) await write({ migrationAccounts: { source, accounts, tokenKey: newTokenKey() } });
   await readBlocks(file, ({ kvs, leases }) => write({ migrationLoad: { source, kvs, leases } }));

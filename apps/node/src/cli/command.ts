@@ -14,6 +14,8 @@ export interface CommandKind {
   readonly timeoutMs: number;
   /** A shorter default for finding a node that accepts the request. An explicit timeout replaces both. */
   readonly connectTimeoutMs?: number;
+  /** The command reads the keys of quorate-etcd for itself. */
+  readonly allowEtcdKeys?: true;
   /** The command that shows the state of the affected machine, for hints. */
   readonly stateCommand?: string;
 }
@@ -82,6 +84,7 @@ export function defineCommand(name: string, description: string, examples: reado
     "output format: simple, json or table (default simple; some lists default to table on a terminal)",
     parseWriteOutArgument,
   );
+  command.option("--allow-etcd-keys", "read and change the keys under etcd/, where quorate-etcd keeps its data");
   for (const option of tlsOptions()) command.addOption(option);
   command.option("--as-node", "authenticate as a node; --cert must be a node's certificate");
   for (const option of tokenOptions()) command.addOption(option);
@@ -158,7 +161,8 @@ export async function runWithClient(
     const { endpoints, discovery, clusterId, tls } = options;
     const token = await resolveToken((name) => findOptionValue(command, name), shell);
     const timeoutMs = Math.min(connectMs, REQUEST_MS_MAX);
-    client = await connectClient(shell, { endpoints, timeoutMs, discovery, clusterId, tls, token });
+    const allowEtcdKeys = kind.allowEtcdKeys ?? findOptionValue<true>(command, "allowEtcdKeys");
+    client = await connectClient(shell, { endpoints, timeoutMs, discovery, clusterId, tls, token, allowEtcdKeys });
     await action({ ...options, client, token, shell });
   } catch (error) {
     reportFailure(shell, options.writeOut, error, { ...kind, ...options, command: commandName(command), subject });

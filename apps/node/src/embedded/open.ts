@@ -143,13 +143,14 @@ function createEmbeddedClient(
   node: RunningNode,
   parts: NodeComponents,
   host: EmbeddedHost,
-  { timeoutMs }: OpenSettings,
+  { timeoutMs, allowEtcdKeys }: OpenSettings,
 ): EmbeddedNode {
   const { exits, node: shared } = parts;
   const { replica, address, httpUrl, options } = node;
   // With TLS, the certificate is issued for the advertised address.
   const ownUrl = options.listen.secure === true ? address : formatUrl(toConnectableUrl(options.listen));
-  const transport = createEmbeddedTransport(parts, [ownUrl, address]);
+  const transport = { ...createEmbeddedTransport(parts, [ownUrl, address]), allowEtcdKeys };
+  shared.access.embedderAllowsEtcdKeys = allowEtcdKeys;
   const connection = connectLocally(
     createLocalNode(withCaller(shared, system), ownUrl),
     timeoutMs,

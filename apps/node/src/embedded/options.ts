@@ -74,6 +74,8 @@ export interface OpenOptions {
    * `tls.clientCertAuth`, and `tls.trustedCaFile` must be the peers' CA.
    */
   readonly peersOnly?: boolean | undefined;
+  /** Whether the program may read and change the keys under `etcd/`, where quorate-etcd keeps its data. Default: false. */
+  readonly allowEtcdKeys?: boolean | undefined;
   /** The default timeout of an operation, in milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
   /** With a witness, how long a voter may be unresponsive before it is suspended: 100 to 60,000 ms. Default: 1,000. */
@@ -93,6 +95,7 @@ export interface OpenSettings extends LogOptions {
   readonly startOptions: StartOptions;
   readonly definitions: readonly AnyMachine[];
   readonly timeoutMs: number;
+  readonly allowEtcdKeys: boolean;
   readonly founding: Founding;
   readonly signal: AbortSignal | undefined;
 }
@@ -125,6 +128,7 @@ const optionsWithoutFlag: readonly (keyof OpenOptions)[] = [
   "peersOnly",
   "token",
   "timeoutMs",
+  "allowEtcdKeys",
   "log",
   "signal",
 ];
@@ -182,7 +186,19 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
   requireBootstrapModeIfEmpty(startOptions);
   const definitions = validateMachines(options);
   const founding = { restoresFrom: Reflect.get(options, fromSnapshot) as Founding["restoresFrom"] };
-  return { startOptions, founding, definitions, timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
+  const { allowEtcdKeys = false } = options;
+  if (typeof allowEtcdKeys !== "boolean")
+    throw new UsageError(`\`allowEtcdKeys\` must be a boolean, got ${describeType(allowEtcdKeys)}`);
+  return {
+    startOptions,
+    founding,
+    definitions,
+    timeoutMs: checkTimeout(timeoutMs),
+    allowEtcdKeys,
+    signal,
+    log,
+    logLevel,
+  };
 }
 
 /** Expands `~`. Unlike a flag, a single backup file may have a comma in its name. */

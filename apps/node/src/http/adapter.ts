@@ -28,7 +28,11 @@ export function addRoutes(server: FastifyInstance, services: Services, routes: r
   for (const route of routes) {
     const rule = accessRuleOf(route);
     const contextOf = (request: FastifyRequest): RequestContext =>
-      pipeline.contextFor(rule, { credentials: () => credentialsOf(request, services.access) });
+      pipeline.contextFor(rule, {
+        credentials: () => credentialsOf(request, services.access),
+        // No gateway of quorate-etcd uses REST, so a request without the header does not ask for its keys.
+        metadata: (name) => [String(request.headers[name] ?? "")],
+      });
     const checkBeforeBody = async (request: FastifyRequest): Promise<void> => {
       const expected = request.headers[clusterIdKey];
       if (expected !== undefined) requireCluster(contextOf(request), String(expected));

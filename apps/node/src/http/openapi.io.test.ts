@@ -71,6 +71,7 @@ describe("the OpenAPI document", () => {
       "If-None-Match",
       "Idempotency-Key",
       "Quorate-Cluster-Id",
+      "Quorate-Allow-Etcd-Keys",
     ]);
     expect(responses?.["412"]?.description).toContain("KEY_EXISTS");
     expect(responses?.["201"]?.headers).toHaveProperty("ETag");

@@ -12,8 +12,11 @@ const requestHeaders = {
     "Proceed only if the revision is none of these entity tags; `*` requires that the resource is absent.",
   "Idempotency-Key": "Up to 255 bytes. A retry with the same key is not applied again, and returns the first result.",
   "Quorate-Cluster-Id": "The `clusterId` of `GET /v1/members`. A node of another cluster rejects the request.",
+  "Quorate-Allow-Etcd-Keys": "`true` gives access to the keys under `etcd/`, where quorate-etcd keeps its data.",
   "Last-Event-ID": "The id of the last event received. It overrides `after`.",
 };
+
+const commonHeaders = ["Quorate-Cluster-Id", "Quorate-Allow-Etcd-Keys"] as const;
 
 const responseHeaders = {
   ETag: { description: "The revision, in double quotes.", schema: { type: "string" } },
@@ -57,9 +60,12 @@ function describeOperation(route: Route, path: string): object {
       .filter(([name]) => path.includes(`{${name}}`))
       .map(([name, description]) => ({ name, in: "path", required: true, description, schema: string })),
     ...Object.entries(query).map(([name, { description, schema }]) => ({ name, in: "query", description, schema })),
-    ...[...headers, ...(isIdempotent ? (["Idempotency-Key"] as const) : []), "Quorate-Cluster-Id" as const].map(
-      (name) => ({ name, in: "header", description: requestHeaders[name], schema: string }),
-    ),
+    ...[...headers, ...(isIdempotent ? (["Idempotency-Key"] as const) : []), ...commonHeaders].map((name) => ({
+      name,
+      in: "header",
+      description: requestHeaders[name],
+      schema: string,
+    })),
   ];
   const content = body?.json
     ? { "application/json": { schema: toOpenApiSchema(body.json.schema), example: body.json.example } }

@@ -4,7 +4,7 @@ import { encodeGatewayReport } from "../diagnostics/gateway-report.ts";
 import { createTestNodes } from "../embedded/cluster.test-support.ts";
 
 it("finds the failing and the stopped gateways of every namespace, and skips other keys", async () => {
-  const node = await createTestNodes().start("n1");
+  const node = await createTestNodes().start("n1", { allowEtcdKeys: true });
   expect(await diagnoseGateways(node, {})).toEqual([]);
   const { clusterId } = await node.members();
   const problems = [{ urgency: "must", found: "x".repeat(20_000), todo: "y" }] as const;

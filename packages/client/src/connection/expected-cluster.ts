@@ -1,4 +1,4 @@
-import { clusterIdKey, services } from "@quorate/protos/calls";
+import { clusterIdKey, etcdKeysKey, services } from "@quorate/protos/calls";
 import { healthCheck } from "./health.ts";
 import type { CallMetadata } from "./transport.ts";
 
@@ -15,13 +15,19 @@ const describingPaths: ReadonlySet<string> = new Set(
 export interface ExpectedCluster {
   /** Undefined until the client has learned it. It never changes afterwards. */
   id: string | undefined;
+  /** Whether the client asks for the keys of quorate-etcd. */
+  readonly allowEtcdKeys?: boolean;
 }
 
-/** Adds the cluster ID to the metadata of a call, so that a node of another cluster rejects it before it acts. */
+/**
+ * Adds the cluster ID to the metadata of a call, so that a node of another cluster rejects it before it acts. A client
+ * also says that it does not ask for the keys of quorate-etcd, or a node could take it for an older gateway.
+ */
 export function withClusterId(
-  { id }: ExpectedCluster,
+  { id, allowEtcdKeys = false }: ExpectedCluster,
   path: string,
   metadata?: CallMetadata,
-): CallMetadata | undefined {
-  return id === undefined || describingPaths.has(path) ? metadata : { ...metadata, [clusterIdKey]: id };
+): CallMetadata {
+  const stated = { ...metadata, [etcdKeysKey]: String(allowEtcdKeys) };
+  return id === undefined || describingPaths.has(path) ? stated : { ...stated, [clusterIdKey]: id };
 }

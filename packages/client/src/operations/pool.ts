@@ -25,7 +25,7 @@ export class EndpointPool {
   private failbackAt: number = Number.POSITIVE_INFINITY;
 
   constructor(seeds: readonly string[], transport: Transport, discovery: boolean, clusterId?: string) {
-    this.cluster = { id: clusterId };
+    this.cluster = { id: clusterId, allowEtcdKeys: transport.allowEtcdKeys === true };
     this.discovery = discovery;
     this.transport = transport;
     this.platform = transport.platform ?? nodePlatform;

@@ -115,8 +115,9 @@ const changeNames = {
   deleteRole: true,
   grant: true,
   revoke: true,
-  // Only quorate-etcd sends this, so AuthChange omits it.
+  // Only quorate-etcd sends these, so AuthChange omits them.
   restrict: true,
+  seal: true,
 };
 
 /**

@@ -23,6 +23,8 @@ export interface ListQuery extends KeyRange {
    * entries nor `next`.
    */
   readonly within?: readonly KeyRange[] | undefined;
+  /** The keys between the ranges of `within` are omitted but not confidential, so a page may end among them. */
+  readonly showsGaps?: boolean | undefined;
   /** Omits the keys whose content this function rejects. They do not count towards `entriesMax`. */
   readonly selects?: ((current: Current) => boolean) | undefined;
 }

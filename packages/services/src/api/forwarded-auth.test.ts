@@ -56,6 +56,7 @@ async function setUp(hasOtherCode = false) {
   ) => {
     const pipeline = new Pipeline(node);
     const context = pipeline.contextFor(txn, {
+      metadata: () => [],
       credentials: () => ({ ...noCredentials, authorization: `Bearer ${user}` }),
     });
     const call = { name: "Txn", deadline: clock.now() + 5_000, idempotencyKey, isClosed: () => false };

@@ -12,6 +12,8 @@ import type { TraceHeaders } from "../store/base/tracing.ts";
 export interface AccessRule<Input> {
   /** Must not throw: authorization precedes validation. */
   readonly permission: (input: Input) => RequiredPermission;
+  /** The permission is that of a lock, which only shares its name with a key. */
+  readonly namesLock?: true;
   /** The operation must work during an outage, so without a quorum it is authorized with the last known users. */
   readonly isLocal?: (input: Input) => boolean;
   /** Identify the caller even while authentication is disabled, because the result depends on it or is authorized again later. */

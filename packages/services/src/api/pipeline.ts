@@ -1,10 +1,12 @@
 import type { Wait } from "@quorate/primitives";
+import { etcdKeysKey } from "@quorate/protos/codecs";
 import { type Cost, costOfInput } from "../store/admission/cost.ts";
 import type { LaneName } from "../store/admission/gate.ts";
 import { Permit } from "../store/admission/lane.ts";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import { anyUser, withCaller } from "../store/auth/context.ts";
 import { type Credentials, system } from "../store/auth/caller.ts";
+import { checkEtcdKeys } from "../store/auth/etcd-keys.ts";
 import { denialReasonFor } from "../store/auth/rights.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/context.ts";
 import { type ErrorReason, type ServiceError, invalidArgument } from "../store/base/error.ts";
@@ -23,6 +25,13 @@ const earlyReasons: ReadonlySet<ErrorReason | undefined> = new Set([
   "UNAUTHENTICATED",
   "PERMISSION_DENIED",
 ] as const);
+
+/** Where the pipeline finds out who makes a request. */
+interface CallerSource {
+  credentials(): Credentials;
+  /** The values of a metadata key or header. */
+  metadata(key: string): readonly string[];
+}
 
 /** A call in flight. */
 interface Running {
@@ -68,12 +77,15 @@ export class Pipeline {
   }
 
   /** Returns the request context for the caller. The credentials are read only if the operation needs them. */
-  contextFor(rule: Pick<AccessRule<never>, "needsCaller">, source: { credentials(): Credentials }): RequestContext {
+  contextFor(rule: Pick<AccessRule<never>, "needsCaller">, source: CallerSource): RequestContext {
     const { access, role } = this.#services;
+    const [stated] = source.metadata(etcdKeysKey);
+    const allowsEtcdKeys = stated === undefined ? undefined : stated === "true";
+    const needsCaller = rule.needsCaller === true || allowsEtcdKeys !== false || access.hasSeals;
     // A proxying node always reads the credentials, because the voter may learn before it that authentication is
     // enabled.
-    if (access.isOff && rule.needsCaller !== true && !role.relays) return this.#anonymous;
-    return withCaller(this.#services, access.callerWith(source.credentials()));
+    if (access.isOff && !needsCaller && !role.relays) return this.#anonymous;
+    return withCaller(this.#services, access.callerWith({ ...source.credentials(), allowsEtcdKeys }));
   }
 
   /** Runs an operation. The call is answered asynchronously, and at the latest shortly after its deadline. */
@@ -250,10 +262,23 @@ function throwIfAbandoned({ call, wait }: Running): void {
 }
 
 /**
- * Checks the caller's permission (R27). Returns undefined if the call may proceed immediately, or a promise if the node
- * must first refresh its users. Throws or rejects with UNAUTHENTICATED or PERMISSION_DENIED.
+ * Checks the caller's permission (R27), and its access to the keys of quorate-etcd (R78). Returns undefined if the call
+ * may proceed immediately, or a promise if the node must first refresh its users. Throws or rejects with a ServiceError.
  */
 export function authorize<Input>(
+  context: RequestContext,
+  rule: AccessRule<Input>,
+  input: Input,
+  call: Pick<Call, "name" | "peer">,
+): Promise<void> | undefined {
+  const checking = checkPermission(context, rule, input, call);
+  if (rule.namesLock === true) return checking;
+  if (checking !== undefined) return checking.then(() => checkEtcdKeys(context, rule.permission(input)));
+  checkEtcdKeys(context, rule.permission(input));
+  return undefined;
+}
+
+function checkPermission<Input>(
   { access, caller, role }: RequestContext,
   rule: AccessRule<Input>,
   input: Input,

@@ -24,6 +24,7 @@ async function setUp() {
     const operation = Auth.Change as Operation<AuthChangeRequestReceived, unknown>;
     const pipeline = new Pipeline(nodes[0]);
     const context = pipeline.contextFor(operation, {
+      metadata: () => [],
       credentials: () => ({ ...noCredentials, authorization: "Bearer ann" }),
     });
     await pipeline.invoke(context, operation, { change: "enabled", enabled: true }, call);

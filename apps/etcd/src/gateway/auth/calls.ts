@@ -18,11 +18,6 @@ export function authCalls(
 ): Pick<Calls, keyof Calls & `${"auth" | "user" | "role"}${string}`> {
   const passwords = new Passwords();
   const change = (auth: AuthChange, context: CallContext | undefined) => access.write({ auth }, context);
-  const setTokenKey = async (tokenKey: string, context: CallContext | undefined) => {
-    const response = await change({ tokenKey }, context);
-    await guard.updatePeerPort().catch(throwUnavailable);
-    return response;
-  };
   const hash = async (request: UserChangePasswordRequest, context: CallContext | undefined): Promise<string> => {
     await access.requireRoot(context);
     if (request.hashedPassword !== "") throw new EtcdError(3, "hashedPassword is not supported; send the password");
@@ -42,11 +37,15 @@ export function authCalls(
       if (!(await passwords.verify(password, user?.passwordHash ?? "", context?.signal))) throw etcdError("authFailed");
       return { header: replica.header(), token: issueToken() };
     },
-    authEnable: (_, context) => setTokenKey(newTokenKey(), context),
+    authEnable: (_, context) => guard.closeFor(() => change({ tokenKey: newTokenKey() }, context)),
     async authDisable(_, context) {
-      if (guard.exposure === undefined) return await setTokenKey("", context);
-      await access.requireRoot(context);
-      throw new EtcdError(9, guard.exposure);
+      if (guard.exposure !== undefined) {
+        await access.requireRoot(context);
+        throw new EtcdError(9, guard.exposure);
+      }
+      const response = await change({ tokenKey: "" }, context);
+      await guard.update().catch(throwUnavailable);
+      return response;
     },
     async userAdd(request, context) {
       const noPassword = request.options?.noPassword ?? false;

@@ -1,7 +1,6 @@
 import type { Written } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { writeEntry, valueAsJson, writeCount, writeJson, writeRows, writeReport } from "../output.ts";
-import { type EtcdKeysFlag, checkEtcdKey, checkEtcdPrefix, etcdKeysOption } from "../etcd-keys.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import {
   parseCountArgument,
@@ -121,7 +120,6 @@ export function delCommand(shell: Shell): Command {
     .option("--prefix <prefix>", "delete all keys with this prefix, in groups that are each atomic")
     .option("--yes", 'confirm that --prefix "" should delete every key')
     .addOption(idempotencyOption().conflicts("prefix"))
-    .addOption(etcdKeysOption())
     .action(async (key: string | undefined, flags: DeleteFlags) => {
       const { ifRevision, prefix, yes, idempotencyKey } = flags;
       checkPrefix(command, shell, prefix);
@@ -132,8 +130,6 @@ export function delCommand(shell: Shell): Command {
       const subject = key === undefined ? `keys "${prefix}…"` : `key "${key}"`;
       await runWithClient(command, shell, WRITE, subject, async (session) => {
         const { client, writeOut } = session;
-        if (key === undefined) await checkEtcdPrefix(client, prefix ?? "", flags);
-        else checkEtcdKey(key, flags);
         const { deleted } = await (key === undefined
           ? deleteWithProgress(session, prefix ?? "")
           : client.delete(key, { ifRevision, idempotencyKey }));
@@ -183,7 +179,6 @@ async function putKey(
   if (isPiped) reserveStandardInput(command, shell, "the value");
   await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
     const { client } = session;
-    checkEtcdKey(key, flags);
     const bytes = isPiped ? await readValue(shell) : new TextEncoder().encode(value);
     const options = { ttlMs: ttl, lease, idempotencyKey };
     if (ifRevision === undefined && ifAbsent === undefined)
@@ -201,11 +196,10 @@ function addWriteOptions(command: Command): Command {
   return command
     .addOption(ttl.argParser(parseTtlArgument).conflicts("lease"))
     .option("--lease <id>", "attach the key to this lease; the key is deleted when the lease expires or is revoked")
-    .addOption(idempotencyOption())
-    .addOption(etcdKeysOption());
+    .addOption(idempotencyOption());
 }
 
-interface PutFlags extends IdempotencyFlag, EtcdKeysFlag {
+interface PutFlags extends IdempotencyFlag {
   readonly ifRevision?: string;
   readonly ifAbsent?: true;
   readonly stdin?: true;
@@ -213,7 +207,7 @@ interface PutFlags extends IdempotencyFlag, EtcdKeysFlag {
   readonly lease?: string;
 }
 
-interface DeleteFlags extends IdempotencyFlag, EtcdKeysFlag {
+interface DeleteFlags extends IdempotencyFlag {
   readonly ifRevision?: string;
   readonly prefix?: string;
   readonly yes?: true;

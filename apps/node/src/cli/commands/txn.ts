@@ -4,7 +4,6 @@ import { createTextDecoder, decodeText } from "@quorate/primitives";
 import type { Command } from "commander";
 import { txnResultToJson } from "../../base/json-value.ts";
 import { writeEntry, writeJson, writeRows } from "../output.ts";
-import { type EtcdKeysFlag, checkEtcdKey, etcdKeysOption } from "../etcd-keys.ts";
 import { InvalidInput, parseInput } from "../failure.ts";
 import { type Session, WRITE, runWithClient, defineCommand, failUsage } from "../command.ts";
 import { readJson } from "../json-input.ts";
@@ -31,7 +30,7 @@ interface ParsedTxn {
   readonly isJson: boolean;
 }
 
-interface TxnFlags extends IdempotencyFlag, EtcdKeysFlag {
+interface TxnFlags extends IdempotencyFlag {
   readonly interactive?: true;
 }
 
@@ -52,7 +51,6 @@ export function txnCommand(shell: Shell): Command {
     .argument("[file]", 'a file with the transaction, in JSON or in etcdctl\'s syntax; "-" reads standard input')
     .option("-i, --interactive", "prompt for each part (the default without a file)")
     .addOption(idempotencyOption())
-    .addOption(etcdKeysOption())
     .action(async (file: string | undefined, flags: TxnFlags) => {
       const { interactive, idempotencyKey } = flags;
       if (file !== undefined && interactive === true) {
@@ -61,18 +59,10 @@ export function txnCommand(shell: Shell): Command {
       if ((file ?? "-") === "-") reserveStandardInput(command, shell, "the transaction");
       await runWithClient(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await promptForTxn(shell) : await readTxn(shell, file);
-        for (const key of changedKeysOf(request)) checkEtcdKey(key, flags);
         const response = await session.client.txn(request, { idempotencyKey });
         printResponse(session, request, response, isJson);
       });
     });
-}
-
-/** The request comes from the user, and the client has not validated it yet. */
-function changedKeysOf(request: TxnRequest): readonly string[] {
-  type Unchecked = Partial<Record<"put" | "delete", { readonly key?: unknown }>> | null | undefined;
-  const operations = [request.then, request.else].flat() as readonly Unchecked[];
-  return operations.flatMap((one) => [one?.put?.key, one?.delete?.key]).filter((key) => typeof key === "string");
 }
 
 /** Prompts for the comparisons, the success operations and the failure operations, and then stops reading. */

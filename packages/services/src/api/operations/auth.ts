@@ -1,10 +1,18 @@
-import type { AuthChangeRequestReceived, Permission, PermissionReceived } from "@quorate/protos/codecs";
+import type {
+  AuthChangeRequestReceived,
+  NamespaceSealReceived,
+  Permission,
+  PermissionReceived,
+} from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { announceUsersChange } from "../../store/auth/announce-users.ts";
 import { newToken, toStoredToken, system } from "../../store/auth/caller.ts";
 import { type UsersChange, operator } from "../../store/auth/change.ts";
 import { accessRegister, adminRole, decodeUsers } from "../../store/auth/content.ts";
 import { administrator, anyUser, nothing, requirePermission } from "../../store/auth/context.ts";
+import { checkEtcdKeys, isTrusted } from "../../store/auth/etcd-keys.ts";
+import { changeSeals, registersOfNamespace } from "../../store/auth/seals.ts";
+import { clusterSupports } from "../../store/base/context.ts";
 import type { Grant, Right } from "../../store/auth/rights.ts";
 import { updateUsers } from "../../store/auth/update-users.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
@@ -49,6 +57,7 @@ export const Auth: Service<"Auth"> = {
     lane: "control",
     needsCaller: true,
     async run(context, request, { deadline }) {
+      if (request.seal) return await sealNamespace(context, request.seal, deadline);
       const { access, caller } = context;
       const token = newToken(context.random);
       const change = parseUsersChange(context, request, token);
@@ -56,15 +65,15 @@ export const Auth: Service<"Auth"> = {
       // While authentication is disabled, the change itself accepts any author.
       if (!users.isEnabled && caller.known?.rights.isAdministrator !== true)
         requirePermission(context, "/quorate.v1.Auth/Change", administrator);
-      const isTrusted = caller === system || caller.known?.isNode === true;
+      const isOperator = caller === system || caller.known?.isNode === true;
       // Every member of quorate-etcd repeats its restriction periodically.
       if (
-        isTrusted &&
+        isOperator &&
         change.kind === "restrict" &&
         JSON.stringify(change.restriction) === JSON.stringify(users.restriction)
       )
         return {};
-      const author = isTrusted ? operator : { user: caller.known?.id, token: caller.token };
+      const author = isOperator ? operator : { user: caller.known?.id, token: caller.token };
       const auditEntry = () => ({ user: caller.known?.name, from: caller.from(), call: change.kind });
       try {
         await updateUsers(context, change, author, deadline);
@@ -79,6 +88,40 @@ export const Auth: Service<"Auth"> = {
     },
   },
 };
+
+/** Seals a namespace of quorate-etcd, or lifts its seal, for a caller that may change all its keys (R79). */
+async function sealNamespace(
+  context: RequestContext,
+  { namespace, enabled: isSealed }: NamespaceSealReceived,
+  deadline: number,
+): Promise<object> {
+  const { access, caller } = context;
+  if (!clusterSupports(context, "etcdKeys"))
+    throw invalidArgument("change", "a namespace with authentication needs format level 9; run `quorate upgrade`");
+  const wanted = [{ right: "write", on: registersOfNamespace(namespace), isWhole: true }] as const;
+  const change = { kind: "seal", namespace, isSealed, token: caller.known?.isNode ? undefined : caller.token } as const;
+  const isNeeded = (): boolean => {
+    requirePermission(context, "/quorate.v1.Auth/Change", { kind: "each", wanted });
+    checkEtcdKeys(context, { kind: "each", wanted });
+    const { seals } = access.userIndex.users;
+    return changeSeals(seals, change) !== seals;
+  };
+  // Every gateway repeats its seal periodically, which must cost no round.
+  if (!isNeeded() && isSealed) return {};
+  await access.ask(deadline);
+  if (!isNeeded()) return {};
+  if (isSealed && caller.token === undefined && !isTrusted(context))
+    throw invalidArgument("token", "a namespace with authentication needs a token for the nodes; pass --token-file");
+  await updateUsers(context, change, operator, deadline);
+  access.audit.allowed({
+    user: caller.known?.name,
+    from: caller.from(),
+    call: isSealed ? "seal" : "unseal",
+    on: namespace,
+  });
+  await announceUsersChange(context, deadline);
+  return {};
+}
 
 function parseUsersChange(
   { clock, random }: RequestContext,
@@ -116,6 +159,7 @@ function toWirePermission({ right, on, isPrefix }: Grant): Permission {
 }
 
 function auditSubjectOf(change: UsersChange): string | undefined {
+  if (change.kind === "seal") return change.namespace;
   if ("grant" in change)
     return `${change.role}: ${change.grant.right} ${change.grant.on}${change.grant.isPrefix ? "*" : ""}`;
   if ("user" in change) return "role" in change ? `${change.user}: ${change.role}` : change.user;

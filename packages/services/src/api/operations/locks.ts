@@ -28,6 +28,7 @@ export const ttlMsDefault = 10_000;
 /** A lock requires the permission for the key of the same name. It is checked again after each wait. */
 const lockWriteRule: AccessRule<{ readonly name: string }> = {
   permission: ({ name }) => keyPermission("write", name),
+  namesLock: true,
   needsCaller: true,
 };
 
@@ -73,6 +74,7 @@ export const release: Operation<
 
 export const holder: Operation<{ name: string; otherThan?: Uint64 | undefined; waitMs: number }, Holder> = {
   permission: ({ name }) => keyPermission("read", name),
+  namesLock: true,
   needsCaller: true,
   ...longPollOptions,
   async run(context, { name, otherThan, waitMs }, { deadline, signal }) {

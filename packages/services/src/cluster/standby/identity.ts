@@ -24,6 +24,7 @@ interface Presented {
   readonly isNode?: boolean | undefined;
   readonly unlessUser?: readonly string[] | undefined;
   readonly uncertified?: Credentials["uncertified"];
+  readonly allowsEtcdKeys?: boolean | undefined;
 }
 
 /** The metadata with which a node authenticates itself. */
@@ -32,14 +33,17 @@ export function ownMetadata({ pass }: { readonly pass: string | undefined }): Me
 }
 
 /** Returns the metadata of a call that this node proxies for `caller`. */
-export function proxyMetadata(access: Pick<Access, "pass">, caller: Caller): Metadata {
+export function proxyMetadata(
+  access: Pick<Access, "pass"> & Partial<Pick<Access, "embedderAllowsEtcdKeys">>,
+  caller: Caller,
+): Metadata {
   const own = ownMetadata(access);
-  const { authorization: given, certified, from, isNode, unlessUser, uncertified } = caller.credentials;
+  const { authorization: given, certified, from, isNode, unlessUser, uncertified, allowsEtcdKeys } = caller.credentials;
   const authorization = given !== undefined && given.length > authorizationLengthMax ? "invalid" : given;
   const presented: Presented =
     caller === system
-      ? { authorization: own["authorization"], from: "in-process" }
-      : { authorization, certified: certified(), from: from(), isNode, unlessUser, uncertified };
+      ? { authorization: own["authorization"], from: "in-process", allowsEtcdKeys: access.embedderAllowsEtcdKeys }
+      : { authorization, certified: certified(), from: from(), isNode, unlessUser, uncertified, allowsEtcdKeys };
   return { ...own, [proxiedForKey]: Buffer.from(JSON.stringify(presented)).toString("base64url") };
 }
 
@@ -73,9 +77,17 @@ export class ProxiedClient extends Caller {
 
 function parseProxiedCredentials(metadata: string, proxyNode: Caller): Credentials {
   const presented = decodeCredentials(metadata);
-  const { authorization, certified, from: client, isNode = false, unlessUser = [], uncertified } = presented;
+  const {
+    authorization,
+    certified,
+    from: client,
+    isNode = false,
+    unlessUser = [],
+    uncertified,
+    allowsEtcdKeys,
+  } = presented;
   const from = (): string => `${client} via ${proxyNode.from()}`;
-  return { authorization, certified: () => certified, from, isNode, unlessUser, uncertified };
+  return { authorization, certified: () => certified, from, isNode, unlessUser, uncertified, allowsEtcdKeys };
 }
 
 function decodeCredentials(metadata: string): Presented {

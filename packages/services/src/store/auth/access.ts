@@ -4,8 +4,8 @@ import type { BaseContext, Logger } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { Audit, type AuditEntry } from "./audit.ts";
 import { Caller, type Credentials, type ListenerMode, hashOf, noCredentials } from "./caller.ts";
-import { decodeUsers, requiresTokens } from "./content.ts";
-import { type RequiredPermission, type PermissionCheck, denialReasonFor } from "./rights.ts";
+import { decodeUsers, isClosed } from "./content.ts";
+import { type RequiredPermission, type PermissionCheck, coversPrefix, denialReasonFor } from "./rights.ts";
 import { UserIndex } from "./user-index.ts";
 
 /** If its copy of the users is older than this, a node reads them from a quorum before it allows anything. */
@@ -34,6 +34,8 @@ export interface AccessOptions {
   readonly storeOfToken?: (hash: string) => string | undefined;
   /** Whether authentication was last known to be enabled, while this node has no copy of the users. */
   readonly lacksUsers?: () => boolean;
+  /** Whether the format level still allows gateways of the previous release. */
+  readonly mayHaveOlderGateways?: () => boolean;
   /** The timeout of a background read. */
   readonly askMs: number;
 }
@@ -64,6 +66,8 @@ export class Access {
   readonly anonymous: Caller = this.callerWith(noCredentials);
   /** It must be set before the node listens. */
   listeners: Listeners = { grpc: "open", http: "open" };
+  /** Whether the program that embeds this node asks for the keys of quorate-etcd (R78). */
+  embedderAllowsEtcdKeys = false;
   /** The number of reads of the users register that this node has made. */
   ownReads = 0;
   readonly #options: AccessOptions;
@@ -89,12 +93,27 @@ export class Access {
    * pays for.
    */
   get isOff(): boolean {
-    return !this.requiresTokens && this.listeners.grpc === "open" && this.listeners.http === "open" && this.#isFresh;
+    return (
+      !isClosed(this.#userIndex.users) &&
+      this.listeners.grpc === "open" &&
+      this.listeners.http === "open" &&
+      this.#isFresh
+    );
+  }
+
+  /** Whether a caller that says nothing about the keys of quorate-etcd may be a gateway (R78). */
+  get mayHaveOlderGateways(): boolean {
+    return this.#options.mayHaveOlderGateways?.() === true;
   }
 
   /** Whether nodes need their tokens to call each other. */
   get requiresTokens(): boolean {
-    return requiresTokens(this.#userIndex.users);
+    return isClosed(this.#userIndex.users) || this.hasSeals;
+  }
+
+  /** Whether a namespace of quorate-etcd is sealed (R79). */
+  get hasSeals(): boolean {
+    return (this.#userIndex.users.seals?.length ?? 0) > 0;
   }
 
   /**
@@ -125,7 +144,7 @@ export class Access {
   /** A warning for the operator if clients need no credentials at a URL where one would expect them to. */
   clientWarning(): { readonly found: string; readonly todo: string } | undefined {
     const { exposedUrl } = this.listeners;
-    if (this.requiresTokens || exposedUrl === undefined) return undefined;
+    if (isClosed(this.#userIndex.users) || exposedUrl === undefined) return undefined;
     return {
       found: `clients are not authenticated, so anyone who reaches ${exposedUrl} can read and write all data`,
       todo: "run `quorate auth enable`, or require client certificates with --trusted-ca-file",
@@ -249,7 +268,11 @@ export class Access {
     const joinUrl = required.kind === "administrator" && rights !== undefined ? required.joinUrl : undefined;
     if (joinUrl !== undefined && this.#userIndex.users.restriction?.joinUrls.includes(joinUrl)) return undefined;
     // A list or watch of the one readable key would look like the whole range.
-    if (required.kind === "some" && rights?.isAdministrator !== true) return "UNAUTHENTICATED";
+    if (
+      required.kind === "some" &&
+      !coversPrefix(rights?.within(required.right, required.within) ?? [], required.within)
+    )
+      return "UNAUTHENTICATED";
     return denialReasonFor(rights, required) && "UNAUTHENTICATED";
   }
 

@@ -22,6 +22,8 @@ export interface Credentials {
   readonly unlessUser?: readonly string[];
   /** Set for a caller from the network that has no verified certificate: the mode of the listener that it reached. */
   readonly uncertified?: ListenerMode | undefined;
+  /** Whether the caller asks for the keys of quorate-etcd (R78); undefined if it does not say. */
+  readonly allowsEtcdKeys?: boolean | undefined;
 }
 
 /** While authentication is disabled, an open listener serves anyone, and a guarded one only holders of a certificate. */
@@ -79,7 +81,7 @@ export class Caller {
   get rightsWithoutAuthentication(): Rights | undefined {
     const { uncertified } = this.credentials;
     if (uncertified === "guarded") return undefined;
-    const { restrictedRights } = this.#userIndex();
+    const restrictedRights = this.#userIndex().restrictedRightsOf(this.token);
     if (uncertified === undefined || restrictedRights === undefined) return allRights;
     return this.known?.rights.isAdministrator === true ? allRights : restrictedRights;
   }
@@ -102,7 +104,12 @@ export class Caller {
 }
 
 /** The credentials of a request that presents none. */
-export const noCredentials: Credentials = { authorization: undefined, certified: () => undefined, from: () => "" };
+export const noCredentials: Credentials = {
+  authorization: undefined,
+  certified: () => undefined,
+  from: () => "",
+  allowsEtcdKeys: false,
+};
 
 const noUsers = new UserIndex();
 

@@ -14,6 +14,7 @@ import {
   isAdministrator,
 } from "./content.ts";
 import { type Grant, rightNames } from "./rights.ts";
+import { type SealChange, changeSeals } from "./seals.ts";
 
 // Applies one change to the users, roles and tokens, without side effects. It runs inside the compare-and-set, so its
 // checks see the current value.
@@ -23,6 +24,7 @@ export type UsersChange =
   /** Changes no user. It only triggers the update of the peer keys that follows every change. */
   | { readonly kind: "peerKeys"; readonly holders?: KeyHolders }
   | { readonly kind: "restrict"; readonly restriction: Restriction | undefined }
+  | ({ readonly kind: "seal" } & SealChange)
   | { readonly kind: "addUser" | "deleteUser"; readonly user: string; readonly id: string }
   | { readonly kind: "giveRole" | "takeRole"; readonly user: string; readonly role: string }
   | { readonly kind: "addToken"; readonly user: string; readonly token: Token }
@@ -51,7 +53,14 @@ const bytesMax = 512 * 1024;
 /**
  * The changes that the size limit applies to. A full register must not prevent a revocation or the joining of a node.
  */
-const growingKinds: ReadonlySet<UsersChange["kind"]> = new Set(["addUser", "giveRole", "addToken", "addRole", "grant"]);
+const growingKinds: ReadonlySet<UsersChange["kind"]> = new Set([
+  "addUser",
+  "giveRole",
+  "addToken",
+  "addRole",
+  "grant",
+  "seal",
+]);
 
 /** Returns the users after the change. Throws a ServiceError if the change is not allowed. */
 export function changeUsers(before: Users, change: UsersChange, by: Author | typeof operator): Users {
@@ -68,9 +77,12 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
       `enabling authentication requires the credentials of an administrator: ${hint}`,
     );
   }
-  const after = applyUsersChange(before, change);
+  const after =
+    change.kind === "seal"
+      ? { ...before, seals: changeSeals(before.seals, change) }
+      : applyUsersChange(withoutLiftedSeals(before, change, by), change);
   // A node's own changes remove no administrator, and must succeed where administrators have only certificates.
-  const isAboutUsers = !["peerKeys", "addNode", "restrict"].includes(change.kind);
+  const isAboutUsers = !["peerKeys", "addNode", "restrict", "seal"].includes(change.kind);
   const canAdminister = (user: User): boolean => isAdministrator(after, user) && canAuthenticate(user, by);
   if (isAboutUsers && after.isEnabled && !after.users.some(canAdminister)) {
     const detail =
@@ -88,6 +100,11 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
   return after;
 }
 
+/** Anyone may disable authentication that is disabled, but only a member lifts the seals with it. */
+function withoutLiftedSeals(users: Users, { kind }: UsersChange, by: Author | typeof operator): Users {
+  return kind === "disable" && !users.isEnabled && by === operator ? { ...users, seals: undefined } : users;
+}
+
 function findAuthor({ users }: Users, { user: id, token }: Author): User | undefined {
   const author = users.find((user) => user.id === id);
   return token === undefined || author?.tokens.some(({ hash }) => hash === token) ? author : undefined;
@@ -101,7 +118,7 @@ function canAuthenticate({ id, tokens }: User, by: Author | typeof operator): bo
   return tokens.length > 0 || (by !== operator && by.user === id && by.token === undefined);
 }
 
-function applyUsersChange(before: Users, change: UsersChange): Users {
+function applyUsersChange(before: Users, change: Exclude<UsersChange, SealChange>): Users {
   switch (change.kind) {
     case "enable":
       return { ...before, isEnabled: true };

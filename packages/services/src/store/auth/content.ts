@@ -65,6 +65,13 @@ export interface Restriction {
   readonly joinUrls: readonly string[];
 }
 
+/** Closes a namespace of quorate-etcd to callers without credentials while authentication is disabled (R79). */
+export interface Seal {
+  readonly namespace: string;
+  /** The hashes of the tokens of those who sealed it, oldest first. */
+  readonly tokens: readonly string[];
+}
+
 /**
  * All users and roles. They are stored in arrays instead of objects keyed by name, because any name is allowed,
  * including `__proto__`.
@@ -76,6 +83,7 @@ export interface Users {
   readonly nodes?: readonly MemberToken[];
   readonly peerKeys?: PeerKeys;
   readonly restriction?: Restriction | undefined;
+  readonly seals?: readonly Seal[] | undefined;
   /** Names of recently deleted users, newest first. Their certificates may still be valid, and must not pass as a node's. */
   readonly deleted?: readonly string[];
 }
@@ -85,8 +93,8 @@ export const emptyUsers: Users = { isEnabled: false, users: [], roles: [] };
 /** The built-in role, which cannot be changed. */
 export const adminRole: Role = { name: "admin", grants: [{ right: "admin", on: "", isPrefix: true }] };
 
-/** Whether nodes need their tokens to call each other. */
-export function requiresTokens({ isEnabled, restriction }: Users): boolean {
+/** Whether a caller without credentials lacks the permissions of an administrator. */
+export function isClosed({ isEnabled, restriction }: Users): boolean {
   return isEnabled || restriction !== undefined;
 }
 

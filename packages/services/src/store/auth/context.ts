@@ -1,6 +1,7 @@
 import { instancePrefix, instanceRegister } from "../base/instance-register.ts";
 import type { Access } from "./access.ts";
 import { type Caller, system } from "./caller.ts";
+import { checkEtcdBackup } from "./etcd-keys.ts";
 import type { RequiredPermission, Right } from "./rights.ts";
 
 /** The dependencies of authorization. */
@@ -18,6 +19,7 @@ export function withCaller<Context>(context: Context, caller: Caller): Context &
 /** Throws unless the caller has the permission now. Long operations check again, because it may have been revoked. */
 export function requirePermission({ access, caller }: AuthContext, call: string, required: RequiredPermission): void {
   if (caller !== system && !access.isOff) access.check({ caller, call, required });
+  checkEtcdBackup({ access, caller }, required);
 }
 
 // Constructors for the permissions that operations require. Pure.

@@ -1,5 +1,6 @@
 import { type User, type Users, grantsOf, isAdministrator, emptyUsers } from "./content.ts";
 import { Rights, allRights } from "./rights.ts";
+import { registersOfNamespace } from "./seals.ts";
 
 /** An authenticated identity. */
 export interface Identity {
@@ -21,8 +22,7 @@ export class UserIndex {
   readonly #isNode: (hash: string, store: string | undefined) => boolean;
   readonly #storeOfToken: (hash: string) => string | undefined;
   readonly users: Users;
-  /** The permissions of a caller without credentials under the users' restriction, if there is one. */
-  readonly restrictedRights: Rights | undefined;
+  readonly #restrictedRights: Rights | undefined;
   readonly #byToken = new Map<string, User>();
   readonly #byName = new Map<string, User>();
   readonly #byId = new Map<string, User>();
@@ -42,13 +42,26 @@ export class UserIndex {
     this.#isNode = isNode;
     this.users = users;
     const { restriction } = users;
-    this.restrictedRights =
+    this.#restrictedRights =
       restriction && new Rights([{ right: "read", on: `kv/${restriction.readableKey}`, isPrefix: false }]);
     for (const user of users.users) {
       this.#byName.set(user.name, user);
       this.#byId.set(user.id, user);
       for (const { hash } of user.tokens) this.#byToken.set(hash, user);
     }
+  }
+
+  /**
+   * The permissions under the users' restriction, if there is one, of a caller that is no administrator. A migration
+   * keeps the namespace that it has sealed, because the members restrict their ports before it has seen its end.
+   */
+  restrictedRightsOf(token: string | undefined): Rights | undefined {
+    if (this.#restrictedRights === undefined || token === undefined) return this.#restrictedRights;
+    const own = (this.users.seals ?? [])
+      .filter(({ tokens }) => tokens.includes(token))
+      .map(({ namespace }) => ({ on: registersOfNamespace(namespace), isPrefix: true }))
+      .flatMap((span) => (["read", "write"] as const).map((right) => ({ right, ...span })));
+    return own.length === 0 ? this.#restrictedRights : new Rights([...this.#restrictedRights.grants, ...own]);
   }
 
   ofToken(hash: string): Identity | undefined {

@@ -80,9 +80,9 @@ async function readPage(
 ): Promise<SnapshotPart> {
   const { namespace, prefix, limit, keysOnly, reverse, snapshot, noSnapshot = false, selects } = query;
   const replica = node.replica();
-  const within = readableRangesOf(node.caller, namespace + prefix);
+  const readable = readableRangesOf(node, namespace + prefix);
   const limits = { entriesMax: limit || defaultEntries, bytesMax: query.bytesMax ?? pageBytesMax };
-  const page = { ...rangeOf(query, after), ...limits, keysOnly, reverse, within, selects };
+  const page = { ...rangeOf(query, after), ...limits, keysOnly, reverse, ...readable, selects };
   if (noSnapshot) return { ...(await replica.list(page, deadline)), mark: undefined };
   const before = mark === "" ? undefined : { next: namespace + after, mark };
   return await replica.snapshot({ ...page, before, isLimited: limit > 0 && !snapshot }, deadline);

@@ -1,6 +1,7 @@
 import { instancePrefix } from "../base/instance-register.ts";
 import { hashOf, system } from "../auth/caller.ts";
-import { keyPermission, machinePermission, rangePermission } from "../auth/context.ts";
+import { keyPermission, machinePermission, rangePermission, requirePermission } from "../auth/context.ts";
+import { checkEtcdKeys, closedEtcdPrefixes, isClosedEtcdKey } from "../auth/etcd-keys.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
 import type { BeginWatch, Subscription, WatchContext, WatchNotification, WatchRequest } from "./watch.ts";
 
@@ -18,7 +19,8 @@ export function authorizeWatch<Context extends WatchContext>(
   request: WatchRequest,
   begin: BeginWatch<Context>,
 ): Subscription {
-  return node.caller === system ? begin(node, request) : new AuthorizedWatch(node, request, begin);
+  const mayReadAll = node.caller === system && closedEtcdPrefixes(node, watchedPrefixOf(request)).length === 0;
+  return mayReadAll ? begin(node, request) : new AuthorizedWatch(node, request, begin);
 }
 
 class AuthorizedWatch<Context extends WatchContext> implements Subscription {
@@ -96,8 +98,9 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
   }
 
   #authorize(): void {
-    const { access, caller } = this.#node;
-    if (!access.isOff) access.check({ caller, call: "watch", required: this.#requiredPermission() });
+    const required = this.#requiredPermission();
+    requirePermission(this.#node, "watch", required);
+    checkEtcdKeys(this.#node, required);
   }
 
   #startInnerWatch(): Subscription {
@@ -129,12 +132,7 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
   }
 
   get #watchedPrefix(): string {
-    return this.#namespace + (this.#request.name ?? this.#request.prefix);
-  }
-
-  get #namespace(): string {
-    const { machine } = this.#request;
-    return machine === undefined ? "kv/" : instancePrefix(machine);
+    return watchedPrefixOf(this.#request);
   }
 
   #requiredPermission(): RequiredPermission {
@@ -162,8 +160,18 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
   }
 
   #mayReport(event: Change): boolean {
-    return this.#node.caller.rights?.allows("read", this.#namespace + event.name) === true;
+    const register = namespaceOf(this.#request) + event.name;
+    if (isClosedEtcdKey(this.#node, this.#watchedPrefix, register)) return false;
+    return this.#node.caller.rights?.allows("read", register) === true;
   }
+}
+
+function namespaceOf({ machine }: WatchRequest): string {
+  return machine === undefined ? "kv/" : instancePrefix(machine);
+}
+
+function watchedPrefixOf(request: WatchRequest): string {
+  return namespaceOf(request) + (request.name ?? request.prefix);
 }
 
 function withoutMore(change: Change): Change {

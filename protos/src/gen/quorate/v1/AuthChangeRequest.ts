@@ -3,6 +3,7 @@
 import type { RoleOfUser as _quorate_v1_RoleOfUser, RoleOfUser__Output as _quorate_v1_RoleOfUser__Output } from '../../quorate/v1/RoleOfUser.ts';
 import type { PermissionOfRole as _quorate_v1_PermissionOfRole, PermissionOfRole__Output as _quorate_v1_PermissionOfRole__Output } from '../../quorate/v1/PermissionOfRole.ts';
 import type { Restriction as _quorate_v1_Restriction, Restriction__Output as _quorate_v1_Restriction__Output } from '../../quorate/v1/Restriction.ts';
+import type { NamespaceSeal as _quorate_v1_NamespaceSeal, NamespaceSeal__Output as _quorate_v1_NamespaceSeal__Output } from '../../quorate/v1/NamespaceSeal.ts';
 
 export interface AuthChangeRequest {
   'enabled'?: (boolean);
@@ -17,7 +18,8 @@ export interface AuthChangeRequest {
   'grant'?: (_quorate_v1_PermissionOfRole | null);
   'revoke'?: (_quorate_v1_PermissionOfRole | null);
   'restrict'?: (_quorate_v1_Restriction | null);
-  'change'?: "enabled"|"addUser"|"deleteUser"|"giveRole"|"takeRole"|"addToken"|"revokeToken"|"addRole"|"deleteRole"|"grant"|"revoke"|"restrict";
+  'seal'?: (_quorate_v1_NamespaceSeal | null);
+  'change'?: "enabled"|"addUser"|"deleteUser"|"giveRole"|"takeRole"|"addToken"|"revokeToken"|"addRole"|"deleteRole"|"grant"|"revoke"|"restrict"|"seal";
 }
 
 export interface AuthChangeRequest__Output {
@@ -33,5 +35,6 @@ export interface AuthChangeRequest__Output {
   'grant'?: (_quorate_v1_PermissionOfRole__Output | null);
   'revoke'?: (_quorate_v1_PermissionOfRole__Output | null);
   'restrict'?: (_quorate_v1_Restriction__Output | null);
-  'change'?: "enabled"|"addUser"|"deleteUser"|"giveRole"|"takeRole"|"addToken"|"revokeToken"|"addRole"|"deleteRole"|"grant"|"revoke"|"restrict";
+  'seal'?: (_quorate_v1_NamespaceSeal__Output | null);
+  'change'?: "enabled"|"addUser"|"deleteUser"|"giveRole"|"takeRole"|"addToken"|"revokeToken"|"addRole"|"deleteRole"|"grant"|"revoke"|"restrict"|"seal";
 }

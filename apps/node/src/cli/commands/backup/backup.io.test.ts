@@ -163,7 +163,6 @@ describe("quorate backup", () => {
     expect((await runCli(["backup", "get", join(folder, "monday"), "x/y", ...alone])).stdout).toBe('{"n":1}');
     const missing = await put("none");
     expect([missing.code, missing.calls]).toEqual([3, []]);
-    expect((await put("etcd/default/log/manifest")).stderr).toContain("etcd-keys");
   });
 
   it("restores a key with its TTL or lease, unless --ttl is given", async () => {

@@ -6,7 +6,6 @@ import type { Entry } from "../../../backup/format/block.ts";
 import { parseTtlArgument } from "../../arguments.ts";
 import { writeEntry, valueAsJson, writeJson, writeReport, escapeControls } from "../../output.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
-import { type EtcdKeysFlag, checkEtcdKey, etcdKeysOption } from "../../etcd-keys.ts";
 import { InvalidInput } from "../../failure.ts";
 import { pluralize } from "../../../base/text.ts";
 import type { Shell } from "../../shell.ts";
@@ -17,7 +16,7 @@ interface EntryFlags extends PassphraseFlags {
   readonly machine?: string;
 }
 
-interface PutFlags extends EntryFlags, EtcdKeysFlag {
+interface PutFlags extends EntryFlags {
   readonly ifRevision?: string;
   readonly ifAbsent?: true;
   readonly ttl?: number;
@@ -86,8 +85,7 @@ export function putCommand(shell: Shell): Command {
         "--pending-work <choice>",
         "required if the instance had undelivered messages or pending effects: run them, possibly a second time, or omit them",
       ).choices(["restore", "discard"]),
-    )
-    .addOption(etcdKeysOption());
+    );
   return command.action(async (file: string, key: string, flags: PutFlags) => {
     const { ifRevision, ifAbsent, ttl, pendingWork } = flags;
     if (pendingWork !== undefined && flags.machine === undefined)
@@ -97,7 +95,6 @@ export function putCommand(shell: Shell): Command {
     }
     const expected = preconditionOf(flags);
     await runWithClient(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
-      if (flags.machine === undefined) checkEtcdKey(key, flags);
       const { found, takenAt } = await findBackupEntry(file, key, flags);
       if (
         found?.payload === undefined ||
