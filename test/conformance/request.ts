@@ -75,6 +75,8 @@ export interface Target {
   readonly ca?: string | undefined;
   /** False if a client must not connect to the URLs that the members advertise. */
   readonly discovery?: boolean;
+  /** Whether the requests ask for the keys of quorate-etcd. */
+  readonly allowEtcdKeys?: true | undefined;
 }
 
 /** A request as one interface expresses it. */

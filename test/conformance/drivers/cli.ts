@@ -33,8 +33,8 @@ function cliCall(
 ): Call<Connection> {
   return {
     omits,
-    async send({ url, token, ca, discovery, connect: connectTo = connect }) {
-      const flags = { endpoints: url, token, timeout: `${hangMs}ms`, writeOut: "json" };
+    async send({ url, token, ca, discovery, allowEtcdKeys, connect: connectTo = connect }) {
+      const flags = { endpoints: url, token, allowEtcdKeys, timeout: `${hangMs}ms`, writeOut: "json" };
       const { stdout, stderr } = await runCli(
         [...argv, ...toFlags({ ...flags, noDiscovery: discovery === false || undefined })],
         {

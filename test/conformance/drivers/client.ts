@@ -72,12 +72,13 @@ const calls: Calls<Api> = {
 export const clientDriver: Driver<Api> = {
   name: "client",
   retriesWrites: true,
-  connect: ({ url, token, ca }) =>
+  connect: ({ url, token, ca, allowEtcdKeys }) =>
     connect({
       endpoints: [url],
       discovery: false,
       timeoutMs: hangMs,
       token,
+      allowEtcdKeys,
       tls: ca === undefined ? undefined : { ca },
     }),
   close: (client) => (client as Client).close(),

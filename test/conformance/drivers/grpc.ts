@@ -13,13 +13,13 @@ import {
   selectCall,
 } from "../request.ts";
 
-interface Connection {
+export interface Connection {
   readonly client: Client;
   readonly metadata: Metadata;
 }
 
 /** The fields that this driver reads, of any response. */
-interface Response {
+export interface Response {
   readonly [field: string]: unknown;
   readonly entries: readonly Response[];
   readonly states: readonly Response[];
@@ -32,7 +32,7 @@ const { KV, Machine, Lease, Lock, Cluster } = services;
 
 type Method = Pick<MethodDefinition<never, unknown>, "path" | "requestSerialize" | "responseDeserialize">;
 
-function invoke({ client, metadata }: Connection, method: Method, request: object): Promise<Response> {
+export function invoke({ client, metadata }: Connection, method: Method, request: object): Promise<Response> {
   const { path, requestSerialize, responseDeserialize } = method;
   return new Promise((resolve, reject) => {
     const options = { deadline: Date.now() + hangMs };
@@ -181,8 +181,9 @@ const calls: Calls<Connection> = {
 /** Unary RPCs, as a generated client in another language calls them. */
 export const grpcDriver: Driver<Connection> = {
   name: "gRPC",
-  connect({ url, token, ca }) {
+  connect({ url, token, ca, allowEtcdKeys }) {
     const metadata = new Metadata();
+    if (allowEtcdKeys) metadata.set("quorate-allow-etcd-keys", "true");
     if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
     const security = ca === undefined ? credentials.createInsecure() : credentials.createSsl(Buffer.from(ca));
     return {

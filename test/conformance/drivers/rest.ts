@@ -40,7 +40,11 @@ function definedEntries<Value>(fields: Readonly<Record<string, Value | undefined
   return Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
 }
 
-async function sendRequest({ httpUrl, token, agent }: Connection, route: string, message: Message): Promise<Response> {
+async function sendRequest(
+  { httpUrl, token, allowEtcdKeys, agent }: Connection,
+  route: string,
+  message: Message,
+): Promise<Response> {
   const { query = {}, body, options = {} } = message;
   const [method, pattern = ""] = route.split(" ");
   const params = [...(message.params ?? [])];
@@ -48,6 +52,7 @@ async function sendRequest({ httpUrl, token, agent }: Connection, route: string,
   const headers = Object.fromEntries(
     definedEntries({
       authorization: token && `Bearer ${token}`,
+      "quorate-allow-etcd-keys": allowEtcdKeys && "true",
       "if-none-match": options.ifAbsent && "*",
       "if-match": options.ifRevision && `"${options.ifRevision}"`,
       "idempotency-key": options.idempotencyKey,
