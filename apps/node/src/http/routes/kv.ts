@@ -15,6 +15,10 @@ import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, integer, revision, string, valueFields, version } from "../schemas.ts";
 import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
+const remainingTtl = v.optional(
+  integer("With `with-ttl`: the time until the key's TTL or lease expires, or 0 if it has neither."),
+);
+
 /** The routes for keys. Values are raw bytes, and revisions are entity tags. */
 export const kvRoutes: readonly Route[] = [
   defineRoute({
@@ -25,19 +29,25 @@ export const kvRoutes: readonly Route[] = [
     query: {
       ...pageParameters,
       "keys-only": booleanParameter("Omit the values."),
+      "with-ttl": booleanParameter("Report when keys expire. Cannot be combined with `key` or `keys-only`."),
       key: repeatedParameter("Read these keys, at most 128, instead of a range. Missing keys are omitted."),
     },
     statuses: { 200: "One page of keys." },
     result: v.object({
-      entries: arrayOf(v.object({ key: string(), ...valueFields, revision, version })),
+      entries: arrayOf(v.object({ key: string(), ...valueFields, revision, version, ttlMs: remainingTtl })),
       ...pageFields,
     }),
     errors: ["RANGE_CHANGED"],
     operation: kvOperations.list,
-    input: ({ query }) => ({ ...pageQueryOf(query), keys: query.key, keysOnly: query["keys-only"] ?? false }),
+    input: ({ query }) => ({
+      ...pageQueryOf(query),
+      keys: query.key,
+      keysOnly: query["keys-only"] ?? false,
+      withTtl: query["with-ttl"] ?? false,
+    }),
     output: (page, _, { query }) => ({
-      entries: page.entries.map(({ key, value, revision, version }) => {
-        return { key, ...(query["keys-only"] === true ? {} : encodeValueForJson(value)), revision, version };
+      entries: page.entries.map(({ key, value, revision, version, ttlMs }) => {
+        return { key, ...(query["keys-only"] === true ? {} : encodeValueForJson(value)), revision, version, ttlMs };
       }),
       ...paginationFieldsOf(page),
     }),

@@ -16,6 +16,8 @@ import {
 } from "./instance-fields.ts";
 import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
+const pausedAt = v.optional(string("With `pending`: when the instance was paused, if it is."));
+
 const pending = v.optional(v.object({ alarms: integer(), messages: integer(), effects: integer() }));
 
 /** The routes for state machines. */
@@ -27,23 +29,26 @@ export const machineRoutes: readonly Route[] = [
     path: "/v1/machines/:machine",
     query: {
       ...pageParameters,
-      pending: booleanParameter("Also count the pending alarms, messages and effects of each instance."),
+      pending: booleanParameter(
+        "Also count the pending alarms, messages and effects of each instance, and report its pause.",
+      ),
     },
     statuses: { 200: "One page of instances." },
     result: v.object({
-      machines: arrayOf(v.object({ id: string(), state, revision, version, pending })),
+      machines: arrayOf(v.object({ id: string(), state, revision, version, pending, pausedAt })),
       ...pageFields,
     }),
     errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED", "RANGE_CHANGED"],
     operation: machineOperations.listStatesWithWork,
     input: ({ params: { machine }, query }) => ({ machine, ...pageQueryOf(query), pending: query.pending ?? false }),
     output: (page) => ({
-      machines: page.states.map(({ id, stateJson, revision, version, pending }) => ({
+      machines: page.states.map(({ id, stateJson, revision, version, pending, pausedAtMs }) => ({
         id,
         state: parseOptionalJson(stateJson),
         revision,
         version,
         pending,
+        pausedAt: pausedAtMs === undefined ? undefined : new Date(pausedAtMs).toISOString(),
       })),
       ...paginationFieldsOf(page),
     }),

@@ -82,11 +82,16 @@ export const listStates: Operation<InputOf<"listStates">, OutputOf<"listStates">
 };
 
 /**
- * Like {@link listStates}. With `pending` it also counts the pending work of each instance, without additional reads.
+ * Like {@link listStates}. With `pending` it also reports the pending work and the pause of each instance, without additional reads.
  */
 export const listStatesWithWork: Operation<
   InputOf<"listStates"> & { pending: boolean },
-  { states: readonly (WireState & { pending: Counts | undefined })[]; next: string; mark: string; compared?: number }
+  {
+    states: readonly (WireState & { pending: Counts | undefined; pausedAtMs: number | undefined })[];
+    next: string;
+    mark: string;
+    compared?: number;
+  }
 > = {
   permission: listStates.permission,
   lane: "machines",
@@ -96,6 +101,7 @@ export const listStatesWithWork: Operation<
     const states = entries.map((entry) => ({
       ...toWireState(entry),
       pending: pending ? countPendingWork(entry) : undefined,
+      pausedAtMs: pending ? parseTag(entry.tag).pausedAt : undefined,
     }));
     return { states, next, mark: "", ...(compared && { compared }) };
   },
