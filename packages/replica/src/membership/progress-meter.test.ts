@@ -15,6 +15,21 @@ it("reports the recent rate, and no remaining time during a stall", () => {
   expect(meter.measure(progressAt(200), 12_000)).toEqual({ ...progressAt(200), bytesPerSecond: 0 });
 });
 
+it.each([
+  { name: "a slow start", slowMs: 1_000, slowKeys: 20 },
+  { name: "large values in its first half", slowMs: 5_000, slowKeys: 100 },
+])("does not predict minutes for a copy of 10 s with $name", ({ slowMs, slowKeys }) => {
+  const [meter, keysTotal, endMs] = [new ProgressMeter(), 100_000, 10_000];
+  const estimates = Array.from({ length: endMs / 250 }, (_, index) => {
+    const atMs = 250 * index;
+    const fastKeys = ((keysTotal - slowKeys) * Math.max(0, atMs - slowMs)) / (endMs - slowMs);
+    const keysDone = Math.round(slowKeys * Math.min(1, atMs / slowMs) + fastKeys);
+    return meter.measure({ ...progressAt(keysDone), keysTotal }, atMs).remainingMs;
+  });
+  expect(Math.max(...estimates.map((ms) => ms ?? 0))).toBeLessThan(60_000);
+  expect(estimates.at(-1)).toBeLessThan(1_000);
+});
+
 it("starts again when another coordinator counts from zero", () => {
   const meter = new ProgressMeter();
   meter.measure(progressAt(500), 0);
