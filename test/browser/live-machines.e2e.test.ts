@@ -215,20 +215,22 @@ it("the console says when it cuts a long state, and shows all of it on request",
 
 it("the console shows the node's error when the user lacks a permission", async () => {
   await execute("order", "g", "ship");
-  browserFixture.ignoreErrors(/status of 403/);
   const page = await open("bob", "Failures");
-  await region(page, "Failures").getByRole("button", { name: "Retry: message take of order/g" }).click();
-  await expectText(page, "Failures", /The node returned an error: .*bob/);
-  expect((await request("failures"))["failures"]).toHaveLength(1);
+  await page.getByRole("link", { name: "order/g" }).waitFor();
+  expect(await page.getByRole("main").getByRole("button").count()).toBe(0);
   await page.getByRole("link", { name: "order/g" }).click();
-  await page.getByRole("button", { name: "Pause" }).click();
-  await page.getByText(/The node returned an error: .*bob/).waitFor();
+  await region(page, "State").waitFor();
+  await expectText(page, "Failures", "order/g");
+  expect(await page.getByRole("button", { name: /^(Pause|Edit state|Retry|Discard)/ }).count()).toBe(0);
   await execute("stock", "hidden", "reorder");
   expect((await request("backlog"))["effects"]).toMatchObject([{ machine: "order" }, { oldestId: "hidden" }]);
   await page.getByRole("link", { name: "Machines" }).click();
   await page.reload();
   await expectText(page, "Backlogs and limits", /^(?!.*hidden).*order: email/);
-  await region(page, instances).getByRole("combobox", { name: "Machine" }).selectOption("stock");
+  const choices = region(page, instances).getByRole("combobox", { name: "Machine" }).getByRole("option");
+  expect(await choices.allInnerTexts()).toEqual(["order"]);
+  browserFixture.ignoreErrors(/status of 403/);
+  await page.goto(`${page.url()}?machine=stock`);
   await expectText(page, instances, /The node returned an error: .*bob/);
   expect(await region(page, instances).getByRole("row").count()).toBe(0);
 });

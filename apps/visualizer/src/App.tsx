@@ -7,8 +7,9 @@ import { Page } from "./code/page.ts";
 import { type ClusterLessonEntry, clusterLessons } from "./lessons/cluster-lessons.ts";
 import { Account } from "./live/sign-in/Account.tsx";
 import { Lazy } from "./ui/Lazy.tsx";
-import { HelpSheet, Shell } from "./ui/Shell.tsx";
+import { type HelpKeys, HelpSheet, Shell } from "./ui/Shell.tsx";
 import { showToast } from "./ui/announce.ts";
+import { applyPendingUrl } from "./ui/pending-url.ts";
 import { type Route, consoleHome, hashOf, parseRoute, replaceHash } from "./ui/routes.ts";
 import { copyShareLink } from "./ui/share.ts";
 import { labels } from "./ui/labels.ts";
@@ -32,7 +33,7 @@ export function App(): JSX.Element {
   const sharing = useRef<Sharing["current"]>(undefined);
   // An ordinary effect runs after the first paint, and would miss a link that is followed before it.
   useLayoutEffect(() => {
-    const onHashChange = () => setRequested(parseRoute(location.hash));
+    const onHashChange = () => void applyPendingUrl().then(() => setRequested(parseRoute(location.hash)));
     addEventListener("hashchange", onHashChange);
     return () => removeEventListener("hashchange", onHashChange);
   }, []);
@@ -46,7 +47,7 @@ export function App(): JSX.Element {
       onHelp={() => setHelpOpen(true)}
     >
       <Section live={live} page={page} route={route} sharing={sharing} />
-      <HelpSheet isCourse={route.kind === "course"} isOpen={isHelpOpen} onClose={() => setHelpOpen(false)} />
+      <HelpSheet keys={keysOf(route)} isOpen={isHelpOpen} onClose={() => setHelpOpen(false)} />
     </Shell>
   );
 }
@@ -61,7 +62,7 @@ interface SectionProps {
 function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
   const lesson = clusterLessonOf(route);
   if (lesson !== undefined && route.kind === "lesson")
-    return <Lazy key={lesson.id} load={loadClusterLesson} props={{ lesson, route }} />;
+    return <Lazy key={lesson.id} load={loadClusterLesson} props={{ lesson, route, onHelp: page.showHelp }} />;
   switch (route.kind) {
     case "start":
       return live === "asking" ? <p class="notice">{labels.loading}</p> : <LandingPage />;
@@ -85,6 +86,11 @@ function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
 
 function clusterLessonOf(route: Route): ClusterLessonEntry | undefined {
   return route.kind === "lesson" ? clusterLessons.find(({ id }) => id === route.id) : undefined;
+}
+
+function keysOf(route: Route): HelpKeys {
+  if (route.kind === "course" || clusterLessonOf(route) !== undefined) return "steps";
+  return route.kind === "lesson" ? "both" : "code";
 }
 
 function showCluster(state: string): void {
@@ -118,26 +124,30 @@ async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<v
   }
 }
 
-/** Timeout of the probe that detects whether a node serves this page. */
-const probeTimeoutMs = 2000;
+/** How long the page waits for the probe before it assumes that a slow node serves it. */
+const probeWaitMs = 2000;
 
 /** Whether a node serves this page. */
 type LiveStatus = "asking" | "there" | "absent";
 
-/** Detects whether a node serves this page under `/ui/`, with a request that needs no credentials. */
+/**
+ * Detects whether a node serves this page under `/ui/`, with a request that needs no credentials. A file server
+ * rejects it at once. Silence and other errors are signs of a node in trouble, which the console reports.
+ */
 function useLiveStatus(): LiveStatus {
-  const [live, setLive] = useState<LiveStatus>(() => (location.pathname.endsWith("/ui/") ? "asking" : "absent"));
+  const [live, setLive] = useState<LiveStatus>(() =>
+    new URL(".", location.href).pathname.endsWith("/ui/") ? "asking" : "absent",
+  );
   useEffect(() => {
     if (live !== "asking") return;
-    // The request continues after the timeout, so that a slow node still gets its console.
-    const timer = setTimeout(() => setLive("absent"), probeTimeoutMs);
+    const timer = setTimeout(() => setLive("there"), probeWaitMs);
     const finishProbe = (found: LiveStatus): void => {
       clearTimeout(timer);
       setLive(found);
     };
     fetch("../livez").then(
-      ({ ok }) => finishProbe(ok ? "there" : "absent"),
-      () => finishProbe("absent"),
+      ({ status }) => finishProbe(status === 403 || status === 404 ? "absent" : "there"),
+      () => finishProbe("there"),
     );
   }, []);
   return live;

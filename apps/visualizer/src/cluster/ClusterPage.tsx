@@ -1,13 +1,16 @@
 import type { StageOptions } from "@quorate/simulator/stage";
 import { stageLimits } from "@quorate/simulator/internal";
+import { effect } from "@preact/signals";
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button, Panel, Select, SubmitButton } from "../ui/controls.tsx";
+import { recordPendingUrl } from "../ui/pending-url.ts";
 import { ClientPanel } from "./panels/ClientPanel.tsx";
 import { type Controller, defaultOptions } from "./controller.ts";
 import { DiagramPanel } from "./panels/DiagramPanel.tsx";
 import { EventsPanel } from "./panels/EventsPanel.tsx";
 import { clusterKeys, onPageKey } from "./keys.ts";
+import { serializeLink } from "./link.ts";
 import { MembersPanel } from "./panels/MembersPanel.tsx";
 import { MessagesPanel } from "./panels/MessagesPanel.tsx";
 import { NodePanel } from "./panels/NodePanel.tsx";
@@ -106,6 +109,15 @@ function useUrlSync(controller: Controller, { hash, onHash, sharing }: ClusterPa
       if (sharing.current === link) sharing.current = undefined;
     };
   }, []);
+  useEffect(
+    () =>
+      effect(() => {
+        const latest = controller.shown.value;
+        if (latest === undefined) return;
+        recordPendingUrl("#cluster=", serializeLink({ run: latest.run, at: latest.view.step }));
+      }),
+    [],
+  );
   useEffect(() => {
     if (shown === undefined || isRunning) return;
     const updateUrl = async () => {
@@ -190,6 +202,7 @@ function NewClusterPanel({ state: { controller }, onKeys }: NewClusterPanelProps
       {labels[name]}
       <input
         type="number"
+        required
         min={min}
         max={max}
         value={options[name]}

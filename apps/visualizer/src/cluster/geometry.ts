@@ -47,7 +47,9 @@ const marginOfNode = nodeRadius + 12;
 /** Each direction of a link has its own lane, at this offset from the centre line. */
 const laneOffset = 10;
 /** The spacing of frames whose delivery is paused. They queue along their link with the oldest in front. */
-const queueGap = 0.13;
+const queueGap = 22;
+/** Where the oldest frame of a short queue waits, as a fraction of its path. */
+const queueFront = 0.62;
 
 /** Positions in-flight frames by their progress, and held frames in a queue. */
 export function positionFrames(
@@ -56,6 +58,7 @@ export function positionFrames(
   now: { readonly ms: number; readonly isHeld: boolean },
 ): readonly PositionedFrame[] {
   const queues = new Map<string, number>();
+  const links = Map.groupBy(frames, ({ from, to }) => `${from} ${to}`);
   return frames.flatMap((frame) => {
     const [a, b] = [positions.get(frame.from), positions.get(frame.to)];
     if (a === undefined || b === undefined) return [];
@@ -63,15 +66,18 @@ export function positionFrames(
     const direction = `${frame.from} ${frame.to}`;
     const before = queues.get(direction) ?? 0;
     queues.set(direction, before + 1);
-    const fraction = frame.isArriving
-      ? 1
-      : now.isHeld
-        ? Math.max(0.08, 0.62 - queueGap * before)
-        : progressOf(frame, now.ms);
+    const count = links.get(direction)?.length ?? 1;
+    const fraction = frame.isArriving ? 1 : now.isHeld ? placeInQueue(line, before, count) : progressOf(frame, now.ms);
     const position = interpolate(line.from, line.to, fraction);
     const angle = (Math.atan2(line.to.y - line.from.y, line.to.x - line.from.x) * 180) / Math.PI;
     return [{ frame, position, angle, line }];
   });
+}
+
+/** The fraction of its path at which a held frame waits. Frames overlap only if the whole path cannot hold them. */
+function placeInQueue({ from, to }: Line, before: number, count: number): number {
+  const gap = Math.min(queueGap / Math.hypot(to.x - from.x, to.y - from.y), 1 / Math.max(1, count - 1));
+  return Math.max(queueFront, gap * (count - 1)) - gap * before;
 }
 
 /** The fraction of its path that a frame has travelled, from 0 to 1. */

@@ -8,8 +8,13 @@ export interface SharedRun {
 }
 
 /** Encodes a run as a URL-safe string. */
-export function encodeLink({ run, at }: SharedRun): Promise<string> {
-  return pack(JSON.stringify({ ...run, at }));
+export function encodeLink(shared: SharedRun): Promise<string> {
+  return pack(serializeLink(shared));
+}
+
+/** The text that {@link encodeLink} packs. */
+export function serializeLink({ run, at }: SharedRun): string {
+  return JSON.stringify({ ...run, at });
 }
 
 /** Decodes a run from a link. Rejects with a descriptive Error if the link is invalid. */

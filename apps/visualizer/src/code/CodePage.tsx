@@ -1,10 +1,10 @@
-import { useSignalEffect } from "@preact/signals";
+import { effect } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect } from "preact/hooks";
 import type { Lesson } from "../lessons/index.ts";
 import { Lazy } from "../ui/Lazy.tsx";
 import { showToast } from "../ui/announce.ts";
-import type { Route } from "../ui/routes.ts";
+import { type Route, hashOf } from "../ui/routes.ts";
 import { Cards } from "./panels/Cards.tsx";
 import { Feed, SpaceTimePanel } from "./panels/Events.tsx";
 import { VerdictPanel, Operations } from "./panels/VerdictPanel.tsx";
@@ -35,8 +35,9 @@ export function CodePage({ page, route, requested }: Props): JSX.Element {
     if (route.kind === "run") void page.openLink(route.text);
     if (route.kind === "code") void page.openCode();
     if (route.kind !== "lesson") return;
-    if (requested === undefined) showToast(labels.noLesson(route.id));
-    else void page.openLesson(requested, route).then(() => page.restoreDraft());
+    if (requested !== undefined) return void page.openLesson(requested, route).then(() => page.restoreDraft());
+    showToast(labels.noLesson(route.id));
+    location.replace(hashOf({ kind: "code" }));
   }, [page, route]);
   useLayoutEffect(() => {
     const onPageKeyDown = (event: KeyboardEvent) => onKey(page, event);
@@ -46,8 +47,9 @@ export function CodePage({ page, route, requested }: Props): JSX.Element {
       page.player.stop();
     };
   }, [page]);
-  useSignalEffect(() => page.scheduleUrlUpdate());
-  useSignalEffect(() => page.saveDraft());
+  // `useSignalEffect` waits for the next frame, so a reload before it would lose the change.
+  useEffect(() => effect(() => page.scheduleUrlUpdate()), [page]);
+  useEffect(() => effect(() => page.saveDraft()), [page]);
   const lesson = page.lessonProgress.lesson.value;
   if (lesson !== undefined) return <Lazy load={loadLessonView} props={{ page, lesson }} />;
   // The effect above is about to start the lesson: avoid a flash of the Code view.

@@ -261,6 +261,8 @@ export const labels = {
   skipAnimation: "Skip the animation",
   nextAction: "Next action",
   stepLeft: "This run has diverged from the lesson, so the next action is not available.",
+  editRestarted: "The code changed, so the run restarted. Resuming replays the lesson with your code.",
+  editDiverges: "Your code has diverged from the lesson, so the next action is not available.",
   beforeYouGo: "Check your understanding",
   tryAgain: "Not quite.",
   isRight: "Correct.",

@@ -6,7 +6,7 @@ import type { Verdict } from "../search/index.ts";
 import { findPreset } from "../texts/presets.ts";
 import type { Scenario } from "../world/index.ts";
 import type { ViolationSearch } from "./violation-search.ts";
-import type { Session } from "./session.ts";
+import { type Session, areSourcesEqual } from "./session.ts";
 import { labels } from "./labels.ts";
 
 /** The initial scenario of a lesson. */
@@ -15,6 +15,13 @@ export function initialScenarioOf({ preset: id, generals }: Lesson): Scenario {
   if (preset === undefined) throw new RangeError(`unknown example ${id}`);
   const { engine, machine, acceptors } = preset;
   return { texts: { engine, machine }, generals: generals ?? preset.generals, acceptors };
+}
+
+/** How far the user has come in a lesson. */
+export interface LessonPlace {
+  readonly done: number;
+  readonly followed: number;
+  readonly isReached: boolean;
 }
 
 /** The active lesson and the user's progress in it. */
@@ -34,8 +41,16 @@ export class LessonProgress {
     const steps = this.lesson.value?.steps.slice(0, this.done.value) ?? [];
     return steps.reduce((sum, { instructions }) => sum + instructions.length, this.followed.value);
   });
+  /** Whether the running code differs from that of the lesson. */
+  readonly isEdited: ReadonlySignal<boolean>;
 
   constructor(session: Session, violationSearch: ViolationSearch, verdict: ReadonlySignal<Verdict>) {
+    this.isEdited = computed(() => {
+      const lesson = this.lesson.value;
+      return (
+        lesson !== undefined && !areSourcesEqual(session.run.value.scenario.texts, initialScenarioOf(lesson).texts)
+      );
+    });
     effect(() => {
       const lesson = this.lesson.value;
       if (lesson === undefined) return;
@@ -56,11 +71,20 @@ export class LessonProgress {
   /** Starts a lesson whose run has already been loaded. */
   begin(lesson: Lesson): void {
     batch(() => {
-      this.done.value = 0;
-      this.followed.value = 0;
-      this.isReached.value = false;
+      this.returnTo({ done: 0, followed: 0, isReached: false });
       this.lesson.value = lesson;
     });
+  }
+
+  place(): LessonPlace {
+    return { done: this.done.peek(), followed: this.followed.peek(), isReached: this.isReached.peek() };
+  }
+
+  /** Restores a place. Call it in the batch that restores the run. */
+  returnTo({ done, followed, isReached }: LessonPlace): void {
+    this.done.value = done;
+    this.followed.value = followed;
+    this.isReached.value = isReached;
   }
 
   /** Records a command, and advances if it matches the next instruction. */

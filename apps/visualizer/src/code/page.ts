@@ -1,18 +1,19 @@
-import { type ReadonlySignal, type Signal, computed, effect, signal } from "@preact/signals";
+import { type ReadonlySignal, type Signal, batch, computed, effect, signal } from "@preact/signals";
 import { type Verdict, checkLinearizability } from "../search/index.ts";
 import type { Lesson } from "../lessons/index.ts";
-import { type Run, RunLinkError, decodeRun, encodeRun } from "../run/index.ts";
+import { type Run, RunLinkError, decodeRun, encodeRun, serializeRun } from "../run/index.ts";
 import { type Preset, findPreset, presets } from "../texts/presets.ts";
 import { announce, showToast } from "../ui/announce.ts";
+import { recordPendingUrl } from "../ui/pending-url.ts";
 import { type LessonRoute, type Route, hashOf, replaceHash } from "../ui/routes.ts";
 import { type Chosen, type Scenario, type Texts, findChosenValues } from "../world/index.ts";
 import { Commands } from "./commands.ts";
-import { LessonProgress, initialScenarioOf } from "./lesson-progress.ts";
+import { type LessonPlace, LessonProgress, initialScenarioOf } from "./lesson-progress.ts";
 import { performInstruction } from "./perform-instruction.ts";
 import { ViolationSearch } from "./violation-search.ts";
 import { Player } from "./player.ts";
 import { type Draft, saveDraft, loadDraft, loadRun, saveRun } from "./draft.ts";
-import { type SessionSnapshot, Session, areSourcesEqual } from "./session.ts";
+import { type SessionSnapshot, Session, areSourcesEqual, earlierMax } from "./session.ts";
 import { labels } from "./labels.ts";
 
 /** The tabs of the phone layout. */
@@ -45,6 +46,9 @@ export class Page {
   #beforeLesson: SessionSnapshot | undefined;
   /** The run with which the active lesson began, which needs no place in the URL. */
   #lessonStart: Run | undefined;
+  /** The runs of the active lesson that edits have replaced, oldest first. */
+  readonly #beforeEdits: Signal<readonly { readonly snapshot: SessionSnapshot; readonly place: LessonPlace }[]> =
+    signal([]);
   #draft: Draft | undefined = loadDraft();
 
   constructor(showHelp: () => void) {
@@ -95,26 +99,55 @@ export class Page {
     announce(preset.words);
   }
 
-  /** Restores the previous run. */
+  /** Restarts the run with the editor contents, if they compile and differ from its source. */
+  applyEdits(): void {
+    const before = this.session.snapshot();
+    const place = this.lessonProgress.place();
+    this.session.applyDrafts();
+    if (this.session.run.peek() === before.run || before.run.moments.length === 1) return;
+    const snapshot = { ...before, drafts: before.run.scenario.texts };
+    this.#beforeEdits.value = [...this.#beforeEdits.peek(), { snapshot, place }].slice(-earlierMax);
+  }
+
+  /** Whether {@link undo} has anything to restore. A component that reads it renders again when it changes. */
+  get canUndo(): boolean {
+    if (this.lessonProgress.lesson.value === undefined) return this.session.earlier.value.length > 0;
+    return this.#beforeEdits.value.length > 0 || this.lessonProgress.isEdited.value;
+  }
+
+  /** Restores the previous run. In a lesson, that is the run before the last edit, or else the lesson's own code. */
   undo(): void {
     this.player.stop();
     this.violationSearch.reset();
-    this.session.undoEdit();
+    const lesson = this.lessonProgress.lesson.peek();
+    if (lesson === undefined) return this.session.undoEdit();
+    const last = this.#beforeEdits.peek().at(-1);
+    if (last === undefined) return void this.openLesson(lesson, { position: this.lessonProgress.position.peek() });
+    batch(() => {
+      this.#beforeEdits.value = this.#beforeEdits.peek().slice(0, -1);
+      this.session.restore(last.snapshot);
+      this.lessonProgress.returnTo(last.place);
+    });
   }
 
-  /** Starts a lesson from the beginning. */
+  /** Starts a lesson from the beginning, with its own code. */
   beginLesson(lesson: Lesson): void {
     if (this.lessonProgress.lesson.peek() === undefined) this.#beforeLesson = this.#snapshotIfModified();
+    this.#beforeEdits.value = [];
+    this.#startLesson(lesson, initialScenarioOf(lesson));
+  }
+
+  #startLesson(lesson: Lesson, scenario: Scenario): void {
     this.lessonProgress.leave();
     this.#chosen.value = findPreset(lesson.preset) ?? this.#chosen.peek();
-    this.startRun(initialScenarioOf(lesson));
+    this.startRun(scenario);
     this.session.selected.value = 0;
     this.#lessonStart = this.session.run.peek();
     this.lessonProgress.begin(lesson);
   }
 
   /** Opens a lesson at the position, and with the run, that its link names. */
-  async openLesson(lesson: Lesson, { position = 0, run }: LessonRoute): Promise<void> {
+  async openLesson(lesson: Lesson, { position = 0, run }: Pick<LessonRoute, "position" | "run">): Promise<void> {
     this.beginLesson(lesson);
     if ((await this.#replayLesson(position)) && run !== undefined) await this.#showRun(run);
   }
@@ -125,11 +158,15 @@ export class Page {
     if (hint !== undefined && !performInstruction(this, hint)) showToast(labels.stepLeft);
   }
 
-  /** Restarts the lesson and replays its first `position` actions, which also discards any deviation from them. */
+  /**
+   * Restarts the lesson and replays its first `position` actions, which also discards any deviation from them. Edits of
+   * the code are kept.
+   */
   rewindLesson(position: number): void {
     const active = this.lessonProgress.lesson.peek();
     if (active === undefined) return;
-    this.beginLesson(active);
+    this.applyEdits();
+    this.#startLesson(active, { ...initialScenarioOf(active), texts: this.session.run.peek().scenario.texts });
     void this.#replayLesson(position);
   }
 
@@ -243,15 +280,17 @@ export class Page {
   scheduleUrlUpdate(): () => void {
     const run = this.session.run.value;
     const lesson = this.lessonProgress.lesson.value;
-    const position = this.lessonProgress.position.value;
+    // The position is part of the URL, so the effect must depend on it.
+    void this.lessonProgress.position.value;
     if (run === this.#defaultRun) return () => {};
+    this.#recordPendingUrl();
     const pending = new AbortController();
     const writeRun = async (): Promise<void> => {
       const text = await encodeRun(run);
       if (!pending.signal.aborted) replaceHash(hashOf(this.#routeOf(text.length <= hashLengthMax ? text : undefined)));
     };
     const writeAtOnce = async (): Promise<void> => {
-      if (lesson !== undefined) return replaceHash(hashOf({ kind: "lesson", id: lesson.id, position }));
+      if (lesson !== undefined) return await writeRun();
       const text = await encodeRun(run);
       if (run === this.session.run.peek()) saveRun(text);
     };
@@ -263,17 +302,25 @@ export class Page {
     };
   }
 
+  #recordPendingUrl(): void {
+    const route = this.#routeOf("");
+    // The start of a lesson needs no run.
+    if (route.kind === "lesson" && route.run === undefined) return;
+    recordPendingUrl(hashOf(route), serializeRun(this.session.run.peek()));
+  }
+
   /** The route of the current view, with its run if that is given in encoded form. */
   #routeOf(text: string | undefined): Route {
     const lesson = this.lessonProgress.lesson.peek();
     if (lesson === undefined) return text === undefined ? { kind: "code" } : { kind: "run", text };
     const route = { kind: "lesson", id: lesson.id, position: this.lessonProgress.position.peek() } as const;
-    return text === undefined || this.session.run.peek() === this.#lessonStart ? route : { ...route, run: text };
+    const isAtStart = this.session.run.peek() === this.#lessonStart && !this.lessonProgress.isEdited.peek();
+    return text === undefined || isAtStart ? route : { ...route, run: text };
   }
 
   /** Applies pending edits, then returns a link that encodes the whole run, and the position in the lesson. */
   async createLink(): Promise<string> {
-    this.session.applyDrafts();
+    this.applyEdits();
     return hashOf(this.#routeOf(await encodeRun(this.session.run.peek())));
   }
 

@@ -39,7 +39,7 @@ export interface SessionSnapshot extends LoadedRun {
 }
 
 /** How many earlier runs are kept for Undo. */
-const earlierMax = 10;
+export const earlierMax = 10;
 
 /** The state of the code page, as signals. It holds one run at a time. */
 export class Session {

@@ -3,9 +3,9 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import { lessonOrder } from "../lessons/index.ts";
 import { appendActions, encodeRun, newRun } from "../run/index.ts";
 import { Button } from "../ui/controls.tsx";
-import { commandOf, isHandledByTarget } from "../ui/keys.ts";
 import { prefersReducedMotion } from "../ui/motion.ts";
 import { type Route, hashOf, replaceHash } from "../ui/routes.ts";
+import { useStepKeys } from "../ui/use-step-keys.ts";
 import { Diagram } from "./Diagram.tsx";
 import { labels } from "./labels.ts";
 import { type Step, chapters } from "./script.ts";
@@ -43,18 +43,13 @@ export function CoursePage({ route, onHelp }: CoursePageProps): JSX.Element {
     setPosition({ index: target, frame: target < index || prefersReducedMotion() ? Infinity : 0 });
     replaceHash(hashOf({ kind: "course", step }));
   };
-  useLayoutEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      const command = isHandledByTarget(event.target, event.key) ? undefined : commandOf(event);
-      if (command === "step") goTo(index + 1);
-      if (command === "back") goTo(index - 1);
-      if (command === "toStart") goTo(0);
-      if (command === "toEnd") goTo(slides.length - 1);
-      if (command === "help") onHelp();
-    };
-    document.addEventListener("keydown", onKeyDown);
-    return () => document.removeEventListener("keydown", onKeyDown);
-  }, [index, onHelp]);
+  useStepKeys({
+    step: () => goTo(index + 1),
+    back: () => goTo(index - 1),
+    toStart: () => goTo(0),
+    toEnd: () => goTo(slides.length - 1),
+    help: onHelp,
+  });
   const [slide, next] = [slides[index] as Slide, slides[index + 1]];
   return (
     <main class="course">

@@ -1,5 +1,12 @@
 import { type Value, fieldsOf } from "../language/index.ts";
-import { type Message, type World, findChosenValues, isRejectionBody, slotsOf } from "../world/index.ts";
+import {
+  type Message,
+  type World,
+  findChosenValues,
+  holdsChosenValue,
+  isRejectionBody,
+  slotsOf,
+} from "../world/index.ts";
 import { labels } from "./labels.ts";
 import { type Flight, type RunState, isWrite } from "./moves.ts";
 import type { Term } from "./script.ts";
@@ -157,16 +164,16 @@ function changeStatus({ world, events }: RunState, client: number): string {
 }
 
 function serverViews(state: RunState, terms: readonly Term[], marksChosen: boolean): readonly ServerView[] {
-  const [chosen] = marksChosen ? findChosenValues(state.compiled, state.events) : [];
+  const chosen = marksChosen ? findChosenValues(state.compiled, state.events) : [];
   return state.world.acceptors.map(({ name, isUp, disk }) => {
     const slot = slotsOf(disk)["list"];
-    const { promised = 0, accepted = 0 } = fieldsOf(slot);
+    const { promised = 0 } = fieldsOf(slot);
     return {
       ...copyOf(name, slot, terms),
       isUp,
       role: roleOf(state.world, name),
       promised: terms.includes("promise") ? Number(promised) : undefined,
-      isChosen: accepted === chosen?.ballot,
+      isChosen: holdsChosenValue(chosen, "list", slot),
     };
   });
 }

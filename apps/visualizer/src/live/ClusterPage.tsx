@@ -17,7 +17,10 @@ interface ClusterPageProps {
 /** The cluster as one node sees it. It works without a quorum. */
 export function ClusterPage({ base, state, identity }: ClusterPageProps): JSX.Element {
   const { status } = state;
-  const mayInspect = identity?.permissions.some(({ right }) => right === "admin") === true;
+  // The list of registers opens on all keys.
+  const mayInspect =
+    identity?.permissions.some(({ right, on, isPrefix }) => right === "admin" && isPrefix && "kv/".startsWith(on)) ===
+    true;
   // A node that proxies requests does not know whether autopilot is enabled, so the page queries a voter through it.
   const showsAutopilot = state.runsAutopilot || (status?.role !== undefined && status.role !== "voter");
   return (

@@ -6,6 +6,7 @@ import { formatBytes } from "./format.ts";
 import { labels } from "./labels.ts";
 import { Cell, Problem, Table } from "./list-controls.tsx";
 import { type Deployment, fetchDeployment } from "./overview-api.ts";
+import { mayOnSomeInstance } from "./permissions.ts";
 import { usePolledRequest } from "./use-polled.ts";
 
 const text = labels.code;
@@ -46,7 +47,7 @@ function Versions({ machines: own, hash, voterMachines }: Deployment & Omit<Code
         {machines.map(({ name, version, fingerprint }) => (
           <tr role="row" key={name}>
             <th scope="row" role="rowheader" class="mono">
-              <a href={consoleHash("machines", name)}>{name}</a>
+              {mayOnSomeInstance("read", name) ? <a href={consoleHash("machines", name)}>{name}</a> : name}
             </th>
             <Cell name={text.version}>{version}</Cell>
             <Cell name={text.fingerprint} class="live-long">

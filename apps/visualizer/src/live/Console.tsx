@@ -12,6 +12,7 @@ import { revealControls } from "./keys/value.ts";
 import { MachinesPage } from "./MachinesPage.tsx";
 import { fetchIdentity, fetchMembership, pollNode } from "./node-api.ts";
 import { fetchBacklog } from "./overview-api.ts";
+import { mayOnSomeInstance } from "./permissions.ts";
 import { browserHost } from "./polling.ts";
 import { type Identity, currentToken, recordIdentity, session } from "./session.ts";
 import { SignIn } from "./sign-in/SignIn.tsx";
@@ -41,13 +42,17 @@ function Pages({ base, route, identity }: ConsoleProps & { readonly identity: Id
   const state = useLiveState(base);
   const { status, failure, refusal } = state;
   const isCurrent = failure === undefined && refusal === undefined;
+  const mayReadInstances = mayOnSomeInstance("read");
   // A node that proxies requests need not have loaded the machines, so the backlog supplies their names.
-  const mayHaveMachines = status?.role !== undefined && (status.machines.length > 0 || status.role !== "voter");
+  const mayHaveMachines =
+    mayReadInstances && status?.role !== undefined && (status.machines.length > 0 || status.role !== "voter");
   const backlog = usePolledRequest(JSON.stringify([base, mayHaveMachines]), async (signal) =>
     mayHaveMachines ? await fetchBacklog(base, signal) : { kind: "ok", value: { machines: [], effects: [] } },
   );
   const voterMachines = backlog.value?.machines.map(({ name }) => name) ?? [];
-  const machines = [...new Set([...(status?.machines ?? []), ...voterMachines])].toSorted();
+  const machines = [...new Set([...(status?.machines ?? []), ...voterMachines])]
+    .filter((name) => mayOnSomeInstance("read", name))
+    .toSorted();
   const { page, machine, id } = route;
   return (
     <main class="live" aria-busy={status === undefined && isCurrent}>
@@ -66,7 +71,12 @@ function Pages({ base, route, identity }: ConsoleProps & { readonly identity: Id
           {page === "keys" && <KeysPage base={base} route={route} identity={identity} />}
           {page === "key" && <KeyPage key={id} base={base} name={id} />}
           {page === "machines" && <MachinesPage base={base} route={route} machines={machines} backlog={backlog} />}
-          {page === "failures" && <FailuresPage base={base} machine={machine} machines={machines} />}
+          {(page === "machines" || page === "failures") && !mayReadInstances && (
+            <p class="live-wide">{labels.instances.unreadable(identity?.user ?? "")}</p>
+          )}
+          {page === "failures" && mayReadInstances && (
+            <FailuresPage base={base} machine={machine} machines={machines} />
+          )}
           {page === "instance" && <InstancePage key={`${machine}/${id}`} base={base} machine={machine} id={id} />}
         </div>
       )}

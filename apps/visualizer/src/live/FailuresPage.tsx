@@ -7,6 +7,7 @@ import { FailuresPanel } from "./FailuresPanel.tsx";
 import { labels } from "./labels.ts";
 import { Cell, Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type Condition, type ListedInstance, fetchByCondition } from "./machine-api.ts";
+import { mayOnInstance } from "./permissions.ts";
 import { browserHost } from "./polling.ts";
 import { retryAllEffects } from "./retry-all.ts";
 import { usePolledPage } from "./use-polled.ts";
@@ -49,14 +50,21 @@ function ConditionPanel({
   condition,
 }: Scope & { readonly condition: Exclude<Condition, "failed"> }): JSX.Element {
   const query = { condition, machine, limit };
-  const { value: page, problem, isStale, refresh, cursors, setCursors } = usePolledPage(base, query, fetchByCondition);
+  const {
+    value: page,
+    problem,
+    isStale,
+    refresh,
+    cursors,
+    setCursors,
+  } = usePolledPage(condition, base, query, fetchByCondition);
   const { title, none, time } = text[condition];
   const isRetrying = condition === "retrying";
   const hasPages = cursors.length > 0 || page?.next !== undefined;
   const columns = [labels.failures.instance, ...(isRetrying ? [text.effect, text.error] : []), ...(time ? [time] : [])];
   const { outcome, run } = useAction(refresh);
   const { label, request, done } = text.retryAll;
-  const retryAll = isRetrying && (page?.items.length ?? 0) > 0 && (
+  const retryAll = isRetrying && page?.items.some((item) => mayOnInstance("admin", item.machine, item.id)) === true && (
     <Button
       label={label}
       reason={busyReason()}

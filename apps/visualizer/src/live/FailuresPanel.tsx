@@ -1,10 +1,11 @@
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
 import { Panel, Select } from "../ui/controls.tsx";
 import { Outcome, RepairButtons, useAction } from "./actions.tsx";
 import { InstanceLink, RelativeTime, StackTrace } from "./details.tsx";
 import { Cell, Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } from "./machine-api.ts";
+import { mayOnInstance } from "./permissions.ts";
+import { useHistoryState } from "./use-history-state.ts";
 import { usePolledPage } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 import { describeFailedCall } from "./work-text.ts";
@@ -23,9 +24,16 @@ interface FailuresPanelProps {
 
 /** A paginated list of failed alarms, messages and effects, each of which can be retried or discarded. */
 export function FailuresPanel({ base, machine, id = "" }: FailuresPanelProps): JSX.Element | null {
-  const [kind, setKind] = useState("");
+  const [kind, setKind] = useHistoryState("failures kind", "");
   const query = { machine, id, kind, limit };
-  const { value: page, problem, isStale, refresh, cursors, setCursors } = usePolledPage(base, query, fetchFailures);
+  const {
+    value: page,
+    problem,
+    isStale,
+    refresh,
+    cursors,
+    setCursors,
+  } = usePolledPage("failures", base, query, fetchFailures);
   const { outcome, run } = useAction(refresh);
   const applyAction = (failure: WorkFailure, action: FailureAction): Promise<boolean> =>
     run(
@@ -97,8 +105,8 @@ function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
         <RepairButtons
           text={text.buttons}
           subject={text.subject(failure)}
-          onRetry={() => onAction("retry")}
-          onRemove={() => onAction("discard")}
+          onRetry={mayOnInstance("execute", machine, id) ? () => onAction("retry") : undefined}
+          onRemove={mayOnInstance("write", machine, id) ? () => onAction("discard") : undefined}
         />
       </Cell>
     </tr>

@@ -5,6 +5,7 @@ import { formatJson } from "./format.ts";
 import { type ConsoleRoute, consoleHash, replaceHash } from "../ui/routes.ts";
 import { Cell, Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type Instance, fetchInstances } from "./machine-api.ts";
+import { useHistoryState } from "./use-history-state.ts";
 import { usePolledPage } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 
@@ -21,19 +22,24 @@ interface InstancesPanelProps {
 /** A paginated list of the instances of one machine. It polls one page. */
 export function InstancesPanel({ base, route, machines }: InstancesPanelProps): JSX.Element {
   const requested = { machine: route.machine || (machines[0] ?? ""), prefix: route.id };
-  const [filter, setFilter] = useState({ ...requested, limit: 10 });
-  const { value: page, problem, isStale, cursors, setCursors } = usePolledPage(base, filter, fetchInstances);
-  useLayoutEffect(() => {
-    setFilter((before) => ({ ...before, ...requested }));
-    setCursors([]);
-  }, [route]);
+  const [filter, setFilter] = useState(requested);
+  const [limit, setLimit] = useHistoryState("instances limit", 10);
+  const query = { ...filter, limit };
+  const {
+    value: page,
+    problem,
+    isStale,
+    cursors,
+    setCursors,
+  } = usePolledPage("instances", base, query, fetchInstances);
+  useLayoutEffect(() => setFilter(requested), [route]);
   const updateFilter = (changes: Partial<typeof filter>): void => {
     const next = { ...filter, ...changes };
     setFilter(next);
     setCursors([]);
     replaceHash(consoleHash("machines", next.machine, next.prefix));
   };
-  const { machine, prefix, limit } = filter;
+  const { machine, prefix } = filter;
   return (
     <Panel label={text.title} class="live-panel live-wide">
       <form class="live-query" onSubmit={(event) => event.preventDefault()}>
@@ -49,7 +55,10 @@ export function InstancesPanel({ base, route, machines }: InstancesPanelProps): 
           label={labels.pages.limit}
           value={limit}
           values={limits}
-          onValue={(value) => updateFilter({ limit: value })}
+          onValue={(value) => {
+            setLimit(value);
+            setCursors([]);
+          }}
         />
         {/* A finished instance is not in the list. */}
         {prefix !== "" && <a href={consoleHash("instance", machine, prefix)}>{text.open}</a>}
@@ -72,7 +81,7 @@ export function InstancesPanel({ base, route, machines }: InstancesPanelProps): 
 }
 
 function InstanceRow({ machine, instance }: { readonly machine: string; readonly instance: Instance }): JSX.Element {
-  const { id, state, version, pending } = instance;
+  const { id, state, version, pending, isPaused } = instance;
   return (
     <tr role="row">
       <th scope="row" role="rowheader" class="mono">
@@ -81,7 +90,10 @@ function InstanceRow({ machine, instance }: { readonly machine: string; readonly
       <Cell name={text.state} class="mono live-long">
         {formatJson(state, summaryLengthMax)}
       </Cell>
-      <Cell name={text.pending}>{text.counts(pending)}</Cell>
+      <Cell name={text.pending}>
+        {text.counts(pending)}
+        {isPaused && <strong class="live-paused-tag">{text.paused}</strong>}
+      </Cell>
       <Cell name={text.version}>{version}</Cell>
     </tr>
   );

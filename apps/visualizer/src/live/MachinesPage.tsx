@@ -4,6 +4,7 @@ import { BacklogPanel } from "./BacklogPanel.tsx";
 import { CodePanel } from "./CodePanel.tsx";
 import { InstancesPanel } from "./InstancesPanel.tsx";
 import type { Backlog } from "./overview-api.ts";
+import { mayOnSomeInstance } from "./permissions.ts";
 import type { Polled } from "./use-polled.ts";
 
 interface MachinesPageProps {
@@ -18,7 +19,7 @@ export function MachinesPage({ base, route, machines, backlog }: MachinesPagePro
   return (
     <>
       <CodePanel base={base} voterMachines={backlog.value?.machines ?? []} />
-      <BacklogPanel {...backlog} />
+      {mayOnSomeInstance("read") && <BacklogPanel {...backlog} />}
       {machines.length > 0 && <InstancesPanel base={base} route={route} machines={machines} />}
     </>
   );

@@ -25,7 +25,7 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
           {failure === undefined && <Problem problem={problem && `${problem} ${labels.outdatedMembers}`} isStale />}
           <p>{describeConfiguration(membership)}</p>
           <RingsDrawing membership={membership} rows={rows} />
-          <Table label={text.title} columns={columns}>
+          <Table label={text.title} class="live-members" columns={columns}>
             {all.map(({ reach, data, isFaulty, ...member }) => (
               <tr role="row" key={member.storeId}>
                 <th scope="row" role="rowheader">
@@ -40,7 +40,8 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
                   {data}
                 </Cell>
                 <Cell name={text.url} class="live-long">
-                  {member.peerUrl}
+                  {/* A line breaks before the host or the port, rather than inside either. */}
+                  {member.peerUrl.split(/(?<=\/\/)|(?=:\d+$)/).flatMap((part) => [part, <wbr />])}
                 </Cell>
                 <Cell name={text.store} title={member.storeId}>
                   <span class="mono">{shortenId(member.storeId)}</span>

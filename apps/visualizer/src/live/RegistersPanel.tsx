@@ -1,5 +1,4 @@
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
 import { Panel, Select } from "../ui/controls.tsx";
 import { consoleHash } from "../ui/routes.ts";
 import { revealControls } from "./keys/value.ts";
@@ -7,6 +6,7 @@ import { Cell, Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type NodeStatus, fetchRegisters } from "./node-api.ts";
 import { type RegisterRow, buildRegisterRow } from "./views.ts";
 import { labels } from "./labels.ts";
+import { useHistoryState } from "./use-history-state.ts";
 import { usePolledPage } from "./use-polled.ts";
 
 const text = labels.registers;
@@ -14,13 +14,29 @@ const limits = [25, 50, 100, 250];
 const namespaces = ["kv/", "machine/", ""] as const;
 type Namespace = (typeof namespaces)[number];
 
+interface Filter {
+  readonly namespace: Namespace;
+  readonly prefix: string;
+  readonly limit: number;
+}
+
 /** A paginated list of the registers in the node's store. Keys and instances appear under their own names. */
 export function RegistersPanel({ base, status }: { readonly base: string; readonly status: NodeStatus }): JSX.Element {
-  const [filter, setFilter] = useState({ namespace: "kv/" as Namespace, prefix: "", limit: 25 });
+  const [filter, setFilter] = useHistoryState<Filter>("registers filter", {
+    namespace: "kv/",
+    prefix: "",
+    limit: 25,
+  });
   const { namespace, prefix, limit } = filter;
   const query = { prefix: namespace + prefix, limit };
-  const { value: page, problem, isStale, cursors, setCursors } = usePolledPage(base, query, fetchRegisters);
-  const updateFilter = (changes: Partial<typeof filter>): void => {
+  const {
+    value: page,
+    problem,
+    isStale,
+    cursors,
+    setCursors,
+  } = usePolledPage("registers", base, query, fetchRegisters);
+  const updateFilter = (changes: Partial<Filter>): void => {
     setFilter({ ...filter, ...changes });
     setCursors([]);
   };

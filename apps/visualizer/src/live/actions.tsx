@@ -37,6 +37,8 @@ interface Action {
     send: (signal: AbortSignal) => Promise<ApiResponse<Value>>,
     describeResult: (value: Value) => string,
   ) => Promise<boolean>;
+  /** Removes the outcome. */
+  readonly dismiss: () => void;
 }
 
 /** Runs requests that change the cluster, and keeps the last outcome. */
@@ -60,7 +62,7 @@ export function useAction(onSettled: () => void): Action {
     onSettled();
     return isDone;
   };
-  return { outcome, run };
+  return { outcome, run, dismiss: () => setOutcome(undefined) };
 }
 
 /** Reports an outcome and takes the focus, because the button that had it may disappear. */
@@ -85,34 +87,40 @@ interface RepairButtonsProps {
   readonly subject: string;
   /** Why a retry is not possible. */
   readonly retryReason?: string | undefined;
-  readonly onRetry: () => Promise<unknown>;
-  readonly onRemove: () => Promise<unknown>;
+  /** Undefined if the user may not do it. */
+  readonly onRetry: (() => Promise<unknown>) | undefined;
+  readonly onRemove: (() => Promise<unknown>) | undefined;
 }
 
 /** Retries a piece of work, or removes it after confirmation. */
 export function RepairButtons({ text, subject, retryReason, onRetry, onRemove }: RepairButtonsProps): JSX.Element {
   const [isConfirming, setConfirming] = useState(false);
-  const run = (action: () => Promise<unknown>): void => {
+  const onFirst = isConfirming ? onRemove : onRetry;
+  const runFirst = (): void => {
     setConfirming(false);
-    void action();
+    void onFirst?.();
   };
   const busy = busyReason();
   const named = (label: string) => ({ label, name: `${label}: ${subject}` });
   // Confirmation swaps the buttons' positions, so that a double click cannot remove the work.
   return (
     <>
-      <Button
-        {...named(isConfirming ? text.confirm : text.retry)}
-        reason={isConfirming ? busy : (busy ?? retryReason)}
-        kind={isConfirming ? "danger" : "plain"}
-        onPress={() => run(isConfirming ? onRemove : onRetry)}
-      />
-      <Button
-        {...named(isConfirming ? text.keep : text.remove)}
-        reason={busy}
-        kind={isConfirming ? "plain" : "danger"}
-        onPress={() => setConfirming(!isConfirming)}
-      />
+      {onFirst !== undefined && (
+        <Button
+          {...named(isConfirming ? text.confirm : text.retry)}
+          reason={isConfirming ? busy : (busy ?? retryReason)}
+          kind={isConfirming ? "danger" : "plain"}
+          onPress={runFirst}
+        />
+      )}
+      {(onRemove !== undefined || isConfirming) && (
+        <Button
+          {...named(isConfirming ? text.keep : text.remove)}
+          reason={busy}
+          kind={isConfirming ? "plain" : "danger"}
+          onPress={() => setConfirming(!isConfirming)}
+        />
+      )}
       {isConfirming && text.warning !== undefined && (
         <p role="alert" class="live-note">
           {text.warning}

@@ -206,6 +206,9 @@ export const labels = {
     id: "ID",
     state: "State",
     open: "Open this ID",
+    paused: "paused",
+    unreadable: (user: string): string =>
+      `${user} may not read any instances. An administrator can allow it with quorate role grant.`,
     pending: "Pending",
     version: "Writes",
     counts: (pending: Instance["pending"]): string =>

@@ -106,6 +106,7 @@ function decodeInstance(fields: Fields) {
     state: fields.json("state"),
     version: fields.number("version"),
     pending: { alarms: readCount("alarms"), messages: readCount("messages"), effects: readCount("effects") },
+    isPaused: fields.has("pausedAt"),
   };
 }
 

@@ -2,11 +2,12 @@ import { mapConcurrently } from "@quorate/primitives";
 import { type Address, fetchDescription, sendRepair } from "./instance/api.ts";
 import { fetchByCondition } from "./machine-api.ts";
 import type { ApiResponse } from "./node-api.ts";
+import { mayOnInstance } from "./permissions.ts";
 
 /** Browsers open six connections per host, and the page's polls need some. */
 const concurrency = 4;
 
-/** Ends the backoff of all retrying effects, and resolves with their number. Stops after a page with a refusal. */
+/** Ends the backoff of all retrying effects that the user may repair, and resolves with their number. Stops after a page with a refusal. */
 export async function retryAllEffects(
   base: string,
   machine: string,
@@ -16,7 +17,8 @@ export async function retryAllEffects(
   do {
     const page = await fetchByCondition(base, { condition: "retrying", machine, after, limit: 100 }, newSignal());
     if (page.kind !== "ok") return page;
-    const responses = await mapConcurrently(page.value.items, concurrency, (item) =>
+    const repairable = page.value.items.filter((item) => mayOnInstance("admin", item.machine, item.id));
+    const responses = await mapConcurrently(repairable, concurrency, (item) =>
       retryEffects({ ...item, base }, newSignal),
     );
     for (const response of responses.flat()) {

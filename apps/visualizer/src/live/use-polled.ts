@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { ApiResponse, PageQuery } from "./node-api.ts";
 import { type Polling, browserHost, startPolling, type PollingOptions } from "./polling.ts";
 import { labels } from "./labels.ts";
+import { useHistoryState } from "./use-history-state.ts";
 
 const intervalMs = 2_000;
 /** Longer than the node's default request timeout, so that the node reports the cause. */
@@ -69,8 +70,12 @@ export function usePolledRequest<Value>(
   return { value: success?.value, problem, isStale, refresh };
 }
 
-/** Polls one page of a list. `cursors` holds the cursor of each page after the first, up to the current one. */
+/**
+ * Polls one page of a list. `cursors` holds the cursor of each page after the first, up to the current one. The
+ * browser's history keeps them under `name`.
+ */
 export function usePolledPage<Filter extends object, Page>(
+  name: string,
   base: string,
   filter: Filter,
   fetchPage: (
@@ -79,7 +84,7 @@ export function usePolledPage<Filter extends object, Page>(
     signal: AbortSignal,
   ) => Promise<ApiResponse<Page>>,
 ): Polled<Page> & { readonly cursors: readonly string[]; readonly setCursors: (cursors: readonly string[]) => void } {
-  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const [cursors, setCursors] = useHistoryState<readonly string[]>(`${name} cursors`, []);
   const query = { ...filter, after: cursors.at(-1) };
   const polled = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchPage(base, query, signal));
   return { ...polled, cursors, setCursors };

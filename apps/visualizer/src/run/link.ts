@@ -30,6 +30,11 @@ type Texts = Pick<Preset, "id" | "engine" | "machine">;
 
 /** Encodes a run and all its branches as a URL-safe string. */
 export async function encodeRun(run: Run, presets: readonly Texts[] = allPresets): Promise<string> {
+  return await pack(serializeRun(run, presets));
+}
+
+/** The text that {@link encodeRun} packs. */
+export function serializeRun(run: Run, presets: readonly Texts[] = allPresets): string {
   const { texts, generals, acceptors } = run.scenario;
   const newest = newestChildrenOf(run.moments);
   const link: Link = [
@@ -42,7 +47,7 @@ export async function encodeRun(run: Run, presets: readonly Texts[] = allPresets
     run.cursor,
     run.heads.flatMap((child, parent) => (child === newest[parent] ? [] : [[parent, child] as const])),
   ];
-  return await pack(JSON.stringify(link));
+  return JSON.stringify(link);
 }
 
 /**

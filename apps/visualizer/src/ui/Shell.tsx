@@ -96,17 +96,20 @@ function consoleLinks(route: ConsoleRoute): readonly Link[] {
   return [...links, { label: labels.tutorial, href: hashOf({ kind: "lessons" }), isCurrent: false }];
 }
 
+/** The shortcuts of a page: those that move between steps, those of the code page, or both. */
+export type HelpKeys = "steps" | "code" | "both";
+
 interface HelpSheetProps {
-  /** Whether to list the shortcuts of the first course instead of those of the code page. */
-  readonly isCourse: boolean;
+  readonly keys: HelpKeys;
   readonly isOpen: boolean;
   readonly onClose: () => void;
 }
 
 /** The keyboard help dialog, generated from the shortcut table. */
-export function HelpSheet({ isCourse, isOpen, onClose }: HelpSheetProps): JSX.Element {
-  const courseKeys: Partial<Record<KeyCommand, string>> = labels.courseKeys;
-  const bindings = keyTable.filter(({ command }) => !isCourse || command in courseKeys);
+export function HelpSheet({ keys, isOpen, onClose }: HelpSheetProps): JSX.Element {
+  const stepKeys: Partial<Record<KeyCommand, string>> = keys === "code" ? {} : labels.stepKeys;
+  const hasCode = keys !== "steps";
+  const bindings = keyTable.filter(({ command }) => hasCode || command in stepKeys);
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => {
     if (isOpen) dialog.current?.showModal();
@@ -118,18 +121,18 @@ export function HelpSheet({ isCourse, isOpen, onClose }: HelpSheetProps): JSX.El
         <h2 id="help-title">{labels.helpTitle}</h2>
         <Button label={labels.close} onPress={onClose} />
       </header>
-      {!isCourse && <p>{labels.helpHow}</p>}
+      {hasCode && <p>{labels.helpHow}</p>}
       <dl class="help-keys">
         {bindings.map(({ command, label, description }) => (
           <div key={command}>
             <dt>
               <kbd>{label}</kbd>
             </dt>
-            <dd>{isCourse ? courseKeys[command] : description}</dd>
+            <dd>{stepKeys[command] ?? description}</dd>
           </div>
         ))}
       </dl>
-      {!isCourse && <p class="help-note">{labels.helpNote}</p>}
+      {hasCode && <p class="help-note">{labels.helpNote}</p>}
     </dialog>
   );
 }

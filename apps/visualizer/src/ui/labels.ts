@@ -39,7 +39,7 @@ export const labels = {
   helpHow:
     "The page executes the code that it shows. Start a general, step through its code, and deliver, drop or duplicate " +
     "each message. If you step back and take a different action, the run branches and the old branch is kept.",
-  courseKeys: {
+  stepKeys: {
     step: "Go to the next step",
     back: "Go to the previous step",
     toStart: "Go to the first step",

@@ -111,9 +111,17 @@ export function hashOf(route: Route): string {
   }
 }
 
-/** Updates the URL hash without navigating. */
+/** Whether a hash selects the same page as the URL does now, in whatever state. */
+export function isCurrentPage(hash: string): boolean {
+  const pageOf = (route: Route): string =>
+    route.kind === "lesson" ? `lesson ${route.id}` : route.kind === "run" ? "code" : route.kind;
+  return pageOf(parseRoute(hash)) === pageOf(parseRoute(location.hash));
+}
+
+/** Updates the URL hash without navigating. A late update from a page must not undo the link that left it. */
 export function replaceHash(hash: string): void {
-  history.replaceState(null, "", hash === "#" ? location.pathname + location.search : hash);
+  if (!isCurrentPage(hash)) return;
+  history.replaceState(history.state, "", hash === "#" ? location.pathname + location.search : hash);
 }
 
 function splitOnce(text: string): readonly string[] {

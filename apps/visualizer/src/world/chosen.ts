@@ -1,4 +1,4 @@
-import { type Value, fieldsOf } from "../language/index.ts";
+import { type Value, fieldsOf, isStructurallyEqual } from "../language/index.ts";
 import { initialWorld } from "./stage.ts";
 import type { WorldEvent, CompiledScenario } from "./types.ts";
 
@@ -11,6 +11,21 @@ export interface Chosen {
   readonly names: readonly string[];
 }
 
+/** Whether an acceptor's slot holds the chosen value of its key. A broken engine can give two values one ballot. */
+export function holdsChosenValue(chosen: readonly Chosen[], key: string, slot: Value): boolean {
+  return chosen.some((each) => each.key === key && holds(slot, each));
+}
+
+function holds(slot: Value, proposal: Pick<Chosen, "ballot" | "value">): boolean {
+  const { accepted, value } = fieldsOf(slot);
+  return accepted === proposal.ballot && isStructurallyEqual(value, proposal.value);
+}
+
+/** A value at a ballot, and the acceptors that have ever accepted it. */
+interface Proposal extends Pick<Chosen, "ballot" | "value"> {
+  readonly names: Set<string>;
+}
+
 type Sets = readonly (readonly string[])[];
 
 /**
@@ -19,7 +34,7 @@ type Sets = readonly (readonly string[])[];
  */
 export function findChosenValues(compiled: CompiledScenario, events: Iterable<WorldEvent>): readonly Chosen[] {
   const chosen = new Map<string, Chosen>();
-  const holders = new Map<string, Set<string>>();
+  const proposals = new Map<string, Proposal[]>();
   const members = new Members(compiled);
   for (const event of events) {
     if (event.kind === "sent") members.observeMessage(fieldsOf(event.message.body));
@@ -28,9 +43,12 @@ export function findChosenValues(compiled: CompiledScenario, events: Iterable<Wo
     const { accepted, value } = fieldsOf(slot);
     if (typeof accepted !== "number" || accepted === 0) continue;
     const name = `${accepted} ${key}`;
-    const names = holders.get(name) ?? new Set();
+    const rivals = proposals.get(name) ?? [];
+    const known = rivals.find((each) => holds(slot, each));
+    const names = known?.names ?? new Set<string>();
+    if (known === undefined) proposals.set(name, [...rivals, { ballot: accepted, value, names }]);
     const wasChosen = members.isMajority(names, accepted);
-    holders.set(name, names.add(process));
+    names.add(process);
     if (wasChosen || !members.isMajority(names, accepted)) continue;
     chosen.set(key, { key, ballot: accepted, value, names: [...names].toSorted() });
   }

@@ -1,5 +1,5 @@
 export { apply, possibleActions } from "./apply.ts";
-export { type Chosen, findChosenValues } from "./chosen.ts";
+export { type Chosen, findChosenValues, holdsChosenValue } from "./chosen.ts";
 export { tryCopyData } from "./data.ts";
 export { slotsOf } from "./network.ts";
 export { type CompileResult, bounds, engineSource, machineSource, compileScenario, initialWorld } from "./stage.ts";

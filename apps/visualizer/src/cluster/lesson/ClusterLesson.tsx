@@ -7,6 +7,7 @@ import type { ClusterLessonEntry } from "../../lessons/cluster-lessons.ts";
 import { lessonAfter } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import { type LessonRoute, hashOf, replaceHash } from "../../ui/routes.ts";
+import { type StepKeys, useStepKeys } from "../../ui/use-step-keys.ts";
 import type { Controller } from "../controller.ts";
 import { Operations } from "../panels/ClientPanel.tsx";
 import { FrameLegend, RingLegend, Stage } from "../panels/Stage.tsx";
@@ -39,15 +40,17 @@ const contents: Readonly<Record<ClusterLessonEntry["id"], LessonContent>> = {
 interface ClusterLessonProps {
   readonly lesson: ClusterLessonEntry;
   readonly route: LessonRoute;
+  readonly onHelp: () => void;
 }
 
 /** A lesson whose script drives the production replica in the simulator. */
-export function ClusterLesson({ lesson, route }: ClusterLessonProps): JSX.Element {
+export function ClusterLesson({ lesson, route, onHelp }: ClusterLessonProps): JSX.Element {
   const { script, Disks } = contents[lesson.id];
   const { steps, summary } = script;
   const state = useMemo(newPageState, []);
   const { controller } = state;
   const progress = useLessonProgress(controller, script, route);
+  useStepKeys({ ...progress.keys, help: onHelp });
   const view = controller.view.value;
   if (view === undefined) return <p class="notice">{labels.loading}</p>;
   const { done, isPlaying } = progress;
@@ -129,6 +132,7 @@ interface LessonProgress {
   readonly skip: () => void;
   /** Restarts the cluster and replays this many steps. */
   readonly goTo: (done: number) => void;
+  readonly keys: Omit<StepKeys, "help">;
 }
 
 function useLessonProgress(controller: Controller, { options, steps }: Script, route: LessonRoute): LessonProgress {
@@ -143,7 +147,6 @@ function useLessonProgress(controller: Controller, { options, steps }: Script, r
     await new Promise((resolve) => requestAnimationFrame(resolve));
   };
   const playSteps = async (from: number, to: number): Promise<void> => {
-    if (isPlaying.peek()) return;
     isPlaying.value = true;
     try {
       if (from === 0) await controller.startRun(options);
@@ -157,21 +160,38 @@ function useLessonProgress(controller: Controller, { options, steps }: Script, r
     }
   };
   const skip = (): void => void (isAnimated.current = false);
+  /** The step at which the last move ends. A move that is made during another one follows it. */
+  const target = useRef(0);
+  const playMoves = async (from: number): Promise<void> => {
+    const to = target.current;
+    await playSteps(from, to);
+    if (target.current !== to) await playMoves(target.current > to && done.peek() === to ? to : 0);
+  };
   const goTo = (to: number): void => {
     skip();
-    void playSteps(0, to);
+    target.current = Math.max(0, Math.min(to, steps.length));
+    if (!isPlaying.peek()) void playMoves(0);
   };
-  const playNextStep = (): void => {
+  const next = (): void => {
+    if (isPlaying.peek()) return goTo(target.current + 1);
+    if (done.peek() === steps.length) return;
     isAnimated.current = !prefersReducedMotion();
-    void playSteps(done.peek(), done.peek() + 1);
+    target.current = done.peek() + 1;
+    void playMoves(done.peek());
   };
   useEffect(() => {
     isMounted.current = true;
-    goTo(Math.min(route.position ?? 0, steps.length));
+    goTo(route.position ?? 0);
     return () => {
       isMounted.current = false;
       skip();
     };
   }, [route]);
-  return { done: done.value, isPlaying: isPlaying.value, next: playNextStep, skip, goTo };
+  const keys = {
+    step: next,
+    back: () => goTo(target.current - 1),
+    toStart: () => goTo(0),
+    toEnd: () => goTo(Infinity),
+  };
+  return { done: done.value, isPlaying: isPlaying.value, next, skip, goTo, keys };
 }

@@ -104,7 +104,7 @@ function MemberSets({ world, geometry, sets }: SetsProps): JSX.Element {
             <path d={ringPath(around, outlineOffset(index))} />
             <text
               x={top.x}
-              y={index === 0 ? top.y - outlineOffset(sets.length - 1) - 5 : bottom.y + outlineOffset(index) + 13}
+              y={index === 0 ? top.y - outlineOffset(sets.length - 1) - 5 : bottom.y + outlineOffset(index) + 10}
             >
               {sets.length > 1 ? labels.sets[index] : labels.members}
             </text>

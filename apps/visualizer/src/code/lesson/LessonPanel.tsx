@@ -8,7 +8,8 @@ import {
   lessons,
   instructionLabel,
 } from "../../lessons/index.ts";
-import { Button } from "../../ui/controls.tsx";
+import { type ButtonProps, Button } from "../../ui/controls.tsx";
+import { useStepKeys } from "../../ui/use-step-keys.ts";
 import { messageTitle } from "../../world/index.ts";
 import { hasTarget } from "../perform-instruction.ts";
 import type { Page } from "../page.ts";
@@ -101,39 +102,25 @@ function Summary({ lesson }: { readonly lesson: Lesson }): JSX.Element {
 
 /** The main button keeps its place and the focus from one step to the next, so Enter alone plays a lesson. */
 function Actions({ page, lesson }: Props): JSX.Element {
-  const { hint, isReached, position } = page.lessonProgress;
-  const instruction = hint.value;
-  const isSearching = page.violationSearch.state.value.kind === "running";
-  const isOffScript =
-    !isReached.value &&
-    !isSearching &&
-    (instruction === undefined || !hasTarget(page.session.world.value, instruction));
-  const { isPlaying, play } = useStepPlayback(page);
+  const { isReached, position } = page.lessonProgress;
+  const { isSearching, obstacle, main } = useMainAction(page);
   const following = lessonAfter(lesson.id);
+  useStepKeys({
+    step: () => void (isReached.value || isSearching || main.onPress()),
+    back: () => page.rewindStep(),
+    toStart: () => page.rewindLesson(0),
+    toEnd: () => page.rewindLesson(Infinity),
+    help: page.showHelp,
+  });
   return (
     <div class="lesson-actions">
       {!isReached.value && (
         <>
-          <p class={isOffScript ? "lesson-lost" : "lesson-detail"}>
-            {isOffScript ? labels.stepLeft : detailOf(page, instruction)}
+          <p class={obstacle === undefined ? "lesson-detail" : "lesson-lost"}>
+            {obstacle ?? detailOf(page, page.lessonProgress.hint.value)}
           </p>
           <div class="lesson-main">
-            {isSearching ? (
-              <Button label={labels.cancelSearch} onPress={() => page.rewindLesson(Math.max(0, position.peek() - 1))} />
-            ) : isOffScript || instruction === undefined ? (
-              <Button
-                kind="primary"
-                label={labels.resumeLesson}
-                onPress={() => page.rewindLesson(Math.max(0, position.peek() - (instruction === undefined ? 1 : 0)))}
-              />
-            ) : (
-              <Button
-                kind="primary"
-                label={isPlaying ? labels.skipAnimation : labels.playStep}
-                repeats
-                onPress={play}
-              />
-            )}
+            <Button {...main} />
           </div>
         </>
       )}
@@ -146,7 +133,7 @@ function Actions({ page, lesson }: Props): JSX.Element {
         />
         {isReached.value ? (
           <>
-            <Button label={labels.lessonAgain} onPress={() => page.beginLesson(lesson)} />
+            <Button label={labels.lessonAgain} onPress={() => page.rewindLesson(0)} />
             <Button
               key="next"
               kind="primary"
@@ -162,13 +149,33 @@ function Actions({ page, lesson }: Props): JSX.Element {
             key="step"
             label={labels.nextAction}
             repeats
-            reason={isOffScript ? labels.stepLeft : isSearching ? labels.reasons.isSearching : undefined}
+            reason={isSearching ? labels.reasons.isSearching : obstacle}
             onPress={() => page.performNextAction()}
           />
         )}
       </div>
     </div>
   );
+}
+
+/** The button that advances the lesson. `obstacle` says why the script cannot continue from the current run. */
+function useMainAction(page: Page): { isSearching: boolean; obstacle?: string; main: ButtonProps } {
+  const { hint, position, isEdited } = page.lessonProgress;
+  const { isPlaying, play } = useStepPlayback(page);
+  const rewindBy = (actions: number) => () => page.rewindLesson(Math.max(0, position.peek() - actions));
+  if (page.violationSearch.state.value.kind === "running")
+    return { isSearching: true, main: { label: labels.cancelSearch, onPress: rewindBy(1) } };
+  const instruction = hint.value;
+  const isRestarted = page.canUndo && position.value > 0 && page.session.run.value.moments.length === 1;
+  if (!isRestarted && instruction !== undefined && hasTarget(page.session.world.value, instruction)) {
+    const label = isPlaying ? labels.skipAnimation : labels.playStep;
+    return { isSearching: false, main: { kind: "primary", label, repeats: true, onPress: play } };
+  }
+  return {
+    isSearching: false,
+    obstacle: isRestarted ? labels.editRestarted : isEdited.value ? labels.editDiverges : labels.stepLeft,
+    main: { kind: "primary", label: labels.resumeLesson, onPress: rewindBy(instruction === undefined ? 1 : 0) },
+  };
 }
 
 /** The content of the message that the next action delivers or drops. */

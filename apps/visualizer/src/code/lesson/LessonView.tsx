@@ -40,6 +40,9 @@ export function LessonView({ page, lesson }: { readonly page: Page; readonly les
         <div class="lesson-foot">
           <ChosenValues page={page} describe={summaryOf} />
           <div class="lesson-tools">
+            {page.canUndo && (
+              <Button label={labels.undo} name={labels.undoEdit} title={labels.undoEdit} onPress={() => page.undo()} />
+            )}
             {renderToggle("code", labels.showCode)}
             {renderToggle("controls", labels.showControls)}
             <Button kind="quiet" label={labels.leaveLesson} onPress={() => page.navigate({ kind: "code" })} />

@@ -5,7 +5,10 @@ import type { Page } from "../page.ts";
 import { isLate, ownerOfMessage } from "../panels/Network.tsx";
 import { type PlacedMessage, abbreviationOf, layoutMessages } from "../panels/stage-layout.ts";
 import { labels } from "../labels.ts";
-import type { Geometry } from "./geometry.ts";
+import { type Geometry, obstaclesOf } from "./geometry.ts";
+
+/** The width of the highlight around the target of the next action. */
+const haloWidth = 5;
 
 interface Props {
   readonly page: Page;
@@ -33,6 +36,8 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
     halfWidthOf: (label) => (label === "" ? 5 : geometry.isNarrow ? 8 + 3.4 * label.length : 12 + 3.9 * label.length),
     height,
     clearance: geometry.radius + (geometry.isNarrow ? 3 : 14),
+    haloOf: (message) => (message === target ? haloWidth : 0),
+    obstacles: obstaclesOf(geometry),
   });
   const cssClassOf = (message: Message) =>
     [
@@ -105,7 +110,7 @@ function Label({ placed: { at, from, label, half }, height, isTarget }: LabelPro
   });
   return (
     <g class="diagram-moving" style={style}>
-      {isTarget && <rect class="diagram-halo" {...labelBounds(5)} />}
+      {isTarget && <rect class="diagram-halo" {...labelBounds(haloWidth)} />}
       <rect class="diagram-pill" {...labelBounds(0)} />
       <text dy="0.35em">{label}</text>
     </g>

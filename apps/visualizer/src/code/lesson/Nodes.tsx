@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { slotsOf } from "../../world/index.ts";
+import { holdsChosenValue, slotsOf } from "../../world/index.ts";
 import { fieldsOf } from "../../language/index.ts";
 import { describePhaseBriefly, ballotOwner, lastCallOrDecision } from "../describe.ts";
 import type { Page } from "../page.ts";
@@ -126,7 +126,7 @@ function Disk({ page, view, index }: DiskProps): JSX.Element {
   return (
     <div class="diagram-disk">
       {slots.map(({ key, promised, accepted, value }) => {
-        const isChosen = page.chosen.value.some((each) => each.key === key && each.ballot === accepted.ballot);
+        const isChosen = holdsChosenValue(page.chosen.value, key, stored[key]);
         return (
           <div key={key}>
             {hasManyKeys || (

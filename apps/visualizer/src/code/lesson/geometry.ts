@@ -1,5 +1,5 @@
 import type { Size } from "../../ui/use-size.ts";
-import type { Layout } from "../panels/stage-layout.ts";
+import type { Box, Layout } from "../panels/stage-layout.ts";
 
 /** Positions and sizes in the lesson diagram, in the units of its view box. */
 export interface Geometry extends Layout {
@@ -17,6 +17,8 @@ export interface Geometry extends Layout {
 const narrowBelowPx = 710;
 /** The height reserved for the column headings. */
 const headHeight = 30;
+/** The space below a proposer for its name and status, which takes up to three lines on a phone and two elsewhere. */
+const captionHeight = 63;
 
 /**
  * Lays out proposers, acceptors and disks in three columns that fill the container. The view box has the container's
@@ -33,6 +35,8 @@ export function geometryOf(size: Size, generals: number, acceptors: number, hasS
     const row = (height - headHeight - 2 * margin) / count;
     return Array.from({ length: count }, (_, index) => ({ x, y: headHeight + margin + row * (index + 0.5) }));
   };
+  // Proposers sit a little higher, because their name and status are written below them.
+  const lift = generals === 1 ? 0 : radius + Math.max(0, captionHeight - (height - headHeight) / generals / 2);
   const diskWidth = diskWidthMin + Math.min(48, 0.5 * (width - widthMin));
   const diskX = width - diskWidth - (isNarrow ? 6 : 20);
   return {
@@ -41,12 +45,21 @@ export function geometryOf(size: Size, generals: number, acceptors: number, hasS
     containerHeightMin: Math.ceil(heightMin * (isNarrow ? 0.96 : 0.91)),
     isNarrow,
     radius,
-    // Proposers sit a little higher, because their name and status are written below them.
-    generals: layoutColumn(generals, isNarrow ? 38 : 96, 0).map(({ x, y }) => ({
-      x,
-      y: generals === 1 ? y : y - radius,
-    })),
+    generals: layoutColumn(generals, isNarrow ? 38 : 96, 0).map(({ x, y }) => ({ x, y: y - lift })),
     acceptors: layoutColumn(acceptors, diskX - radius - (isNarrow ? 18 : 32), setMargin),
     disk: { x: diskX, width: diskWidth, height: (height - headHeight - 2 * setMargin) / acceptors - 4 },
   };
+}
+
+/** The areas that messages must leave free: the proposers with their captions, the headings and the legend. */
+export function obstaclesOf({ generals, width, height, radius, isNarrow }: Geometry): readonly Box[] {
+  const band = (y: number, halfHeight: number): Box => ({ x: width / 2, y, halfWidth: width / 2, halfHeight });
+  return [
+    ...generals.flatMap(({ x, y }) => [
+      { x, y, halfWidth: radius + 6, halfHeight: radius + 6 },
+      { x, y: y + radius + captionHeight / 2, halfWidth: x - 4, halfHeight: captionHeight / 2 },
+    ]),
+    band(0, headHeight - 4),
+    ...(isNarrow ? [] : [band(height, 22)]),
+  ];
 }

@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
+import { holdsChosenValue } from "../../world/index.ts";
 import { describeBallot, ballotOwner } from "../describe.ts";
 import type { Page } from "../page.ts";
 import {
@@ -105,7 +106,7 @@ function rowsOfSlot(page: Page, slot: SlotRow): readonly JSX.Element[] {
       </>,
     ];
   }
-  const isChosen = page.chosen.value.some(({ key, ballot }) => key === slot.key && ballot === slot.accepted.ballot);
+  const isChosen = holdsChosenValue(page.chosen.value, slot.key, slot.stored);
   const ballots = (
     <>
       <td>{slot.key}</td>

@@ -94,7 +94,7 @@ function TextHead({ page, which, differing, baseline }: TextHeadProps): JSX.Elem
             onPress={() => {
               page.player.stop();
               page.session.drafts.value = { ...page.session.drafts.peek(), [which]: baseline };
-              page.session.applyDrafts();
+              page.applyEdits();
             }}
           />
         </>
@@ -129,7 +129,7 @@ function handleEdit(page: Page, which: keyof BothTexts, text: string): void {
   page.player.stop();
   session.drafts.value = { ...session.drafts.peek(), [which]: text };
   clearTimeout(compileTimer);
-  compileTimer = setTimeout(() => session.applyDrafts(), compileDebounceMs);
+  compileTimer = setTimeout(() => page.applyEdits(), compileDebounceMs);
 }
 
 /** The scenario settings: the source and the numbers of clients and acceptors. */
@@ -162,7 +162,7 @@ export function Setup({ page }: { readonly page: Page }): JSX.Element {
       {renderCountSelect("generals", labels.generalsCount, [1, 2, 3])}
       {renderCountSelect("acceptors", labels.acceptorsCount, [3, 4, 5])}
       <Button label={labels.newRun} onPress={() => page.startRun(scenario)} />
-      {session.earlier.value.length > 0 && (
+      {page.canUndo && (
         <Button label={labels.undo} name={labels.undoEdit} title={labels.undoEdit} onPress={() => page.undo()} />
       )}
       {preset !== undefined && <p class="setup-words">{preset.words}</p>}

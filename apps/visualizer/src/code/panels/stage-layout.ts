@@ -52,8 +52,16 @@ export interface PlacedMessage {
 const requestFraction = 0.42;
 const responseFraction = 0.7;
 const fractions: readonly number[] = Array.from({ length: 29 }, (_, index) => 0.14 + 0.025 * index);
-/** The vertical offsets from a full path, in label heights. */
-const sidesteps: readonly number[] = [0.5, 1, 1.5, 2, 2.5].flatMap((rows) => [rows, -rows]);
+/** The spacing of the places that a label tries if its path is full. */
+const gridStep = 4;
+/** Half the size of a process in the Code view. */
+const processHalf = 18;
+
+/** A rectangle, by its center and half of its size. */
+export interface Box extends Point {
+  readonly halfWidth: number;
+  readonly halfHeight: number;
+}
 
 /** The text and size of message labels. */
 export interface LabelStyle {
@@ -63,16 +71,18 @@ export interface LabelStyle {
   readonly height: number;
   /** The horizontal distance to keep between a label and the center of a node. */
   readonly clearance?: number;
+  /** The width of what is drawn around a label. Default: 0. */
+  readonly haloOf?: (message: Message) => number;
+  /** What a label must not cover, besides other labels. Default: the proposers. */
+  readonly obstacles?: readonly Box[];
 }
 
 const compact: LabelStyle = { labelOf: abbreviationOf, halfWidthOf: (label) => 7 + 3.6 * label.length, height: 18 };
 
 /** Where each message in flight is drawn; those to or from unknown processes are left out. */
 export function layoutMessages(world: World, places: Layout, style: LabelStyle = compact): readonly PlacedMessage[] {
-  // Prefer a place with a margin around the label; failing that, one where labels only touch.
-  const gaps = [
-    { x: 4, y: style.height + 4 },
-    { x: 0, y: style.height + 1 },
+  const taken = [
+    ...(style.obstacles ?? places.generals.map((at) => ({ ...at, halfWidth: processHalf, halfHeight: processHalf }))),
   ];
   const placed: PlacedMessage[] = [];
   for (const message of world.network) {
@@ -89,25 +99,38 @@ export function layoutMessages(world: World, places: Layout, style: LabelStyle =
     const points = nearest
       .map((fraction) => interpolate(near, far, fraction))
       .filter(({ x }) => x >= near.x + margin && x <= far.x - margin);
-    const findFree = (candidates: readonly Point[]) =>
-      gaps.flatMap(
-        (gap) => candidates.find((point) => placed.every((other) => avoidsOverlap(other, point, half, gap))) ?? [],
-      )[0];
+    const halo = style.haloOf?.(message) ?? 0;
+    const size = { halfWidth: half + halo, halfHeight: (label === "" ? half : style.height / 2) + halo };
+    const findFree = (candidates: readonly Point[], gap: number) =>
+      candidates.find((point) => taken.every((other) => isApart({ ...point, ...size }, other, gap)));
     const preferred = points[0] ?? interpolate(near, far, wanted);
-    // If its path is full, a label moves off it rather than cover another one.
-    const beside =
-      label === "" ? [] : sidesteps.map((rows) => ({ ...preferred, y: preferred.y + rows * style.height }));
+    const limit = { x: far.x - Math.max(margin, half + processHalf) - halo, y: places.height - size.halfHeight };
+    // Prefer a place with a margin around the label; failing that, one where labels almost touch. If its path is full,
+    // a label moves off it rather than cover anything.
     const at =
-      findFree(points) ??
-      findFree(beside.filter(({ y }) => y > style.height && y < places.height - style.height)) ??
+      findFree(points, 4) ??
+      findFree(points, 1) ??
+      findFree(gridAround(preferred, { x: size.halfWidth, y: size.halfHeight }, limit), 1) ??
       preferred;
+    taken.push({ ...at, ...size });
     placed.push({ message, from: isRequest ? near : far, at, label, half });
   }
   return placed;
 }
 
-function avoidsOverlap({ at, half: other }: PlacedMessage, { x, y }: Point, half: number, gap: Point): boolean {
-  return Math.abs(at.x - x) > half + other + gap.x || Math.abs(at.y - y) >= gap.y;
+function isApart(a: Box, b: Box, gap: number): boolean {
+  return (
+    Math.abs(a.x - b.x) >= a.halfWidth + b.halfWidth + gap || Math.abs(a.y - b.y) >= a.halfHeight + b.halfHeight + gap
+  );
+}
+
+/** The points of a grid between two corners, those nearest to `center` first. */
+function gridAround(center: Point, min: Point, max: Point): readonly Point[] {
+  const points: (Point & { readonly distance: number })[] = [];
+  for (let x = max.x; x >= min.x; x -= gridStep)
+    for (let y = min.y; y <= max.y; y += gridStep)
+      points.push({ x, y, distance: Math.hypot(x - center.x, y - center.y) });
+  return points.toSorted((a, b) => a.distance - b.distance).map(({ x, y }) => ({ x, y }));
 }
 
 /** A short label for a message, such as `P 100` or `A ok`. */

@@ -31,6 +31,7 @@ describe("buildAcceptorViews", () => {
         promised: { text: "100", isChanged: true, ballot: 100 },
         accepted: { text: "–", isChanged: false, ballot: undefined },
         value: { text: "–", isChanged: false, ballot: undefined },
+        stored: { promised: 100, accepted: 0 },
       },
     ]);
     expect(second?.slots).toEqual([]);

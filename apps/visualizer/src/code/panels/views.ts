@@ -26,6 +26,8 @@ export type SlotRow =
       readonly promised: Cell;
       readonly accepted: Cell;
       readonly value: Cell;
+      /** The slot as it is on the disk. */
+      readonly stored: Value;
     }
   | { readonly kind: "other"; readonly key: string; readonly value: Cell };
 
@@ -69,6 +71,7 @@ function buildSlotRow(key: string, slot: Value, old: Value): SlotRow {
     promised: createCell("promised"),
     accepted: createCell("accepted"),
     value: createCell("value"),
+    stored: slot,
   };
 }
 

@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { Button } from "../../ui/controls.tsx";
 import { Outcome, busyReason, useAction } from "../actions.tsx";
 import { CodeBlock, RelativeTime } from "../details.tsx";
@@ -7,8 +8,17 @@ import { formatJsonBlock } from "../format.ts";
 import { labels } from "../labels.ts";
 import { Problem } from "../list-controls.tsx";
 import { fetchInstances } from "../machine-api.ts";
+import { mayOnInstance } from "../permissions.ts";
 import { usePolledRequest } from "../use-polled.ts";
-import { type Address, type Description, type RunRepair, fetchDescription, fetchHistory, sendRepair } from "./api.ts";
+import {
+  type Address,
+  type Description,
+  type Repair,
+  type RunRepair,
+  fetchDescription,
+  fetchHistory,
+  sendRepair,
+} from "./api.ts";
 import { text } from "./labels.ts";
 import { StatePanel } from "./StatePanel.tsx";
 import { TimelinePanel } from "./TimelinePanel.tsx";
@@ -31,18 +41,10 @@ function Panels(address: Address): JSX.Element {
     refresh,
   } = usePolledRequest(key, (signal) => fetchDescription(address, signal));
   const history = usePolledRequest(key, (signal) => fetchHistory(address, signal));
-  const { outcome, run } = useAction(() => {
+  const { outcome, onRepair } = useRepairs(address, instance, () => {
     refresh();
     history.refresh();
   });
-  const onRepair: RunRepair = (repair, json) => {
-    const { request, done, unchanged } = text.repairs[repair];
-    return run(
-      request,
-      (signal) => sendRepair(address, repair, json, signal),
-      (changed) => (changed ? done : unchanged),
-    );
-  };
   const warning = problem !== undefined && <Problem problem={problem} isStale={isStale} />;
   if (instance === undefined) return warning || <p class="live-note">{labels.pages.loading}</p>;
   const busy = busyReason();
@@ -56,7 +58,7 @@ function Panels(address: Address): JSX.Element {
           {status} {instance.pausedAtMs !== undefined && <RelativeTime atMs={instance.pausedAtMs} isPast />}
         </strong>
         <p>{text.statuses[status]}</p>
-        {instance.status === "live" && (
+        {instance.status === "live" && onRepair !== undefined && (
           <Button label={text[toggle]} reason={busy} onPress={() => void onRepair(toggle)} />
         )}
       </section>
@@ -69,6 +71,29 @@ function Panels(address: Address): JSX.Element {
       <TimelinePanel address={address} history={history} />
     </>
   );
+}
+
+/** Runs repairs, and keeps the last outcome while it is true. `onRepair` is undefined if the user may not repair. */
+function useRepairs(address: Address, instance: Description | undefined, onSettled: () => void) {
+  const { outcome, run, dismiss } = useAction(onSettled);
+  const lastDone = useRef<Repair | undefined>(undefined);
+  // Anyone can pause or resume the instance. An action restarts the polling, so each later description follows it.
+  useLayoutEffect(() => {
+    const isPaused = instance?.pausedAtMs !== undefined;
+    if (lastDone.current === (isPaused ? "resume" : "pause")) dismiss();
+  }, [instance]);
+  const onRepair: RunRepair = async (repair, json) => {
+    const { request, done, unchanged } = text.repairs[repair];
+    lastDone.current = undefined;
+    const isDone = await run(
+      request,
+      (signal) => sendRepair(address, repair, json, signal),
+      (changed) => (changed ? done : unchanged),
+    );
+    if (isDone) lastDone.current = repair;
+    return isDone;
+  };
+  return { outcome, onRepair: mayOnInstance("admin", address.machine, address.id) ? onRepair : undefined };
 }
 
 function statusOf({ status, pausedAtMs, effects }: Description): string {

@@ -15,7 +15,8 @@ interface StatePanelProps {
   readonly instance: Description;
   /** Why no repair can start now. */
   readonly busy: string | undefined;
-  readonly onRepair: RunRepair;
+  /** Undefined if the user may not repair the instance. */
+  readonly onRepair: RunRepair | undefined;
 }
 
 /** The state of an instance, and an editor that replaces it. */
@@ -24,7 +25,11 @@ export function StatePanel(props: StatePanelProps): JSX.Element {
   const [isEditing, setEditing] = useState(false);
   const toggle = <Button label={isEditing ? text.close : text.edit} onPress={() => setEditing(!isEditing)} />;
   return (
-    <Panel label={text.title} class="live-panel" head={(status === "live" || isEditing) && toggle}>
+    <Panel
+      label={text.title}
+      class="live-panel"
+      head={((status === "live" && props.onRepair !== undefined) || isEditing) && toggle}
+    >
       <Problem problem={migrationError && text.notMigrated(migrationError)} />
       {isEditing ? (
         <Editor {...props} onDone={() => setEditing(false)} />
@@ -59,7 +64,7 @@ function Editor({ instance, busy, onRepair, onDone }: StatePanelProps & { readon
   const replace = async (): Promise<void> => {
     setConfirming(false);
     // The draft is sent as typed, so that the node can reject a number that parsing would round.
-    if (await onRepair("replace-state", `{"state":${draft},"ifRevision":${JSON.stringify(seen.revision)}}`)) onDone();
+    if (await onRepair?.("replace-state", `{"state":${draft},"ifRevision":${JSON.stringify(seen.revision)}}`)) onDone();
   };
   const rebase = (): void => {
     setSeen(instance);

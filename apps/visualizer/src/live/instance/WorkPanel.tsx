@@ -16,7 +16,8 @@ export function WorkPanel({
   onRepair,
 }: {
   readonly instance: Description;
-  readonly onRepair: RunRepair;
+  /** Undefined if the user may not repair the instance. */
+  readonly onRepair: RunRepair | undefined;
 }): JSX.Element {
   const lines = describePendingWork(instance, browserHost.now(), instance.pausedAtMs !== undefined);
   const kinds = (["effects", "messages", "alarms"] as const).filter((kind) => lines[kind].length > 0);
@@ -52,7 +53,7 @@ export function WorkPanel({
 
 interface EffectDetailsProps {
   readonly effect: Description["effects"][number];
-  readonly onRepair: RunRepair;
+  readonly onRepair: RunRepair | undefined;
 }
 
 function EffectDetails({ effect, onRepair }: EffectDetailsProps): JSX.Element {
@@ -69,15 +70,17 @@ function EffectDetails({ effect, onRepair }: EffectDetailsProps): JSX.Element {
           <StackTrace stack={stack} />
         </div>
       )}
-      <div class="live-actions instance-actions">
-        <RepairButtons
-          text={text.work.buttons}
-          subject={name}
-          retryReason={isRunning || error === undefined ? text.work.noBackoff : undefined}
-          onRetry={() => onRepair("retry-effect", body)}
-          onRemove={() => onRepair("cancel-effect", body)}
-        />
-      </div>
+      {onRepair !== undefined && (
+        <div class="live-actions instance-actions">
+          <RepairButtons
+            text={text.work.buttons}
+            subject={name}
+            retryReason={isRunning || error === undefined ? text.work.noBackoff : undefined}
+            onRetry={() => onRepair("retry-effect", body)}
+            onRemove={() => onRepair("cancel-effect", body)}
+          />
+        </div>
+      )}
     </>
   );
 }

@@ -8,7 +8,7 @@ import { formatBytes, formatQuantity } from "../format.ts";
 import { labels } from "../labels.ts";
 import { Problem } from "../list-controls.tsx";
 import { usePolledRequest } from "../use-polled.ts";
-import { type KeyEntry, fetchKeys } from "./api.ts";
+import { type KeyEntry, fetchKey } from "./api.ts";
 import { text } from "./labels.ts";
 import { type ValueFormat, formatValue, formatsOf, revealControls } from "./value.ts";
 import "./keys.css";
@@ -19,7 +19,7 @@ export function KeyPage({ base, name }: { readonly base: string; readonly name: 
     value: page,
     problem,
     isStale,
-  } = usePolledRequest(JSON.stringify([base, name]), (signal) => fetchKeys(base, { key: name }, signal));
+  } = usePolledRequest(JSON.stringify([base, name]), (signal) => fetchKey(base, name, signal));
   const entry = page?.items[0];
   const folder = name.slice(0, name.lastIndexOf("/") + 1);
   return (
@@ -35,7 +35,7 @@ export function KeyPage({ base, name }: { readonly base: string; readonly name: 
   );
 }
 
-function ValuePanel({ entry: { key, value, revision, version } }: { readonly entry: KeyEntry }): JSX.Element {
+function ValuePanel({ entry: { key, value, revision, version, ttlMs } }: { readonly entry: KeyEntry }): JSX.Element {
   const [chosen, setChosen] = useState<ValueFormat>();
   const formats = useMemo(() => formatsOf(value), [revision]);
   const format = formats.find((each) => each === chosen) ?? formats[0];
@@ -58,6 +58,7 @@ function ValuePanel({ entry: { key, value, revision, version } }: { readonly ent
         {[
           [text.size, formatBytes(value.bytes.length)],
           [text.writes, formatQuantity(version)],
+          [text.expires, text.expiry(ttlMs)],
           [text.revision, revision],
         ].map(([term, fact]) => (
           <div key={term}>

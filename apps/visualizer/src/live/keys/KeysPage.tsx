@@ -6,6 +6,7 @@ import { formatBytes, formatQuantity } from "../format.ts";
 import { labels } from "../labels.ts";
 import { Cell, Pager, PrefixField, Problem, Table } from "../list-controls.tsx";
 import type { Identity } from "../session.ts";
+import { useHistoryState } from "../use-history-state.ts";
 import { usePolledPage } from "../use-polled.ts";
 import { type KeyEntry, fetchKeys } from "./api.ts";
 import { text } from "./labels.ts";
@@ -46,25 +47,28 @@ interface KeyListProps extends Omit<KeysPageProps, "identity"> {
 }
 
 function KeyList({ base, route, readable }: KeyListProps): JSX.Element {
-  const [filter, setFilter] = useState({ prefix: route.id, limit: 25 });
-  const { value: page, problem, isStale, cursors, setCursors } = usePolledPage(base, filter, fetchKeys);
-  const updateFilter = (changes: Partial<typeof filter>): void => {
-    const next = { ...filter, ...changes };
-    setFilter(next);
+  const [prefix, setPrefix] = useState(route.id);
+  const [limit, setLimit] = useHistoryState("keys limit", 25);
+  const query = { prefix, limit };
+  const { value: page, problem, isStale, cursors, setCursors } = usePolledPage("keys", base, query, fetchKeys);
+  const selectPrefix = (value: string): void => {
+    setPrefix(value);
     setCursors([]);
-    replaceHash(consoleHash("keys", "", next.prefix));
+    replaceHash(consoleHash("keys", "", value));
   };
-  useLayoutEffect(() => updateFilter({ prefix: route.id }), [route]);
-  const { prefix, limit } = filter;
+  useLayoutEffect(() => setPrefix(route.id), [route]);
   return (
     <>
       <form class="live-query" onSubmit={(event) => event.preventDefault()}>
-        <PrefixField label={text.prefix} value={prefix} onValue={(value) => updateFilter({ prefix: value })} />
+        <PrefixField label={text.prefix} value={prefix} onValue={selectPrefix} />
         <Select
           label={labels.pages.limit}
           value={limit}
           values={limits}
-          onValue={(value) => updateFilter({ limit: value })}
+          onValue={(value) => {
+            setLimit(value);
+            setCursors([]);
+          }}
         />
       </form>
       {readable !== undefined && (
@@ -79,7 +83,11 @@ function KeyList({ base, route, readable }: KeyListProps): JSX.Element {
         <p>{cursors.length > 0 || page.next !== undefined ? labels.pages.empty : text.none(prefix)}</p>
       )}
       {page !== undefined && page.items.length > 0 && (
-        <Table label={text.title} class="keys-table" columns={[text.key, text.value, text.size, text.writes]}>
+        <Table
+          label={text.title}
+          class="keys-table"
+          columns={[text.key, text.value, text.size, text.writes, text.expires]}
+        >
           {page.items.map((entry) => (
             <KeyRow key={entry.key} entry={entry} />
           ))}
@@ -91,7 +99,7 @@ function KeyList({ base, route, readable }: KeyListProps): JSX.Element {
   );
 }
 
-function KeyRow({ entry: { key, value, version } }: { readonly entry: KeyEntry }): JSX.Element {
+function KeyRow({ entry: { key, value, version, ttlMs } }: { readonly entry: KeyEntry }): JSX.Element {
   const { isBinary, preview } = previewValue(value);
   const tag = isBinary ? text.binary : value.bytes.length === 0 ? text.empty : undefined;
   return (
@@ -104,6 +112,7 @@ function KeyRow({ entry: { key, value, version } }: { readonly entry: KeyEntry }
       </Cell>
       <Cell name={text.size}>{formatBytes(value.bytes.length)}</Cell>
       <Cell name={text.writes}>{formatQuantity(version)}</Cell>
+      <Cell name={text.expires}>{text.expiry(ttlMs)}</Cell>
     </tr>
   );
 }

@@ -1,3 +1,4 @@
+import { formatRelativeTime } from "../format.ts";
 import type { ValueFormat } from "./value.ts";
 
 /** The UI strings of the Keys and Key pages. */
@@ -9,6 +10,9 @@ export const text = {
   size: "Size",
   writes: "Writes",
   revision: "Revision",
+  expires: "Expires",
+  expiry: (ttlMs: number | undefined): string =>
+    ttlMs === undefined ? "unknown" : ttlMs === 0 ? "never" : formatRelativeTime(ttlMs),
   empty: "empty",
   binary: "binary",
   none: (prefix: string): string => (prefix === "" ? "No keys." : `No keys with the prefix ${prefix}.`),
