@@ -26,16 +26,16 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
   const target = hint?.kind === "message" ? world.network.find((each) => messageTitle(each) === hint.title) : undefined;
   const selected = isFree ? session.message.value : undefined;
   const isDrawnAsDot = (message: Message) => message !== target && message !== selected && isLate(message, world);
-  // On a narrow screen, full names fit only if there are few messages.
+  // On a narrow screen, full names fit only if there are few proposers.
   const isAbbreviated = (message: Message) =>
-    geometry.isNarrow && (fullName(message).length > 12 || (message !== target && world.generals.length > 1));
+    geometry.isNarrow && (fullName(message).length > 12 || world.generals.length > (message === target ? 2 : 1));
   const network = world.network.toSorted((a, b) => Number(isDrawnAsDot(a)) - Number(isDrawnAsDot(b)));
   const height = geometry.isNarrow ? 20 : 26;
   const placed = layoutMessages({ ...world, network }, geometry, {
     labelOf: (message) => (isDrawnAsDot(message) ? "" : labelOf(message, isAbbreviated(message))),
     halfWidthOf: (label) => (label === "" ? 5 : geometry.isNarrow ? 8 + 3.4 * label.length : 12 + 3.9 * label.length),
     height,
-    clearance: geometry.radius + (geometry.isNarrow ? 3 : 14),
+    clearance: geometry.clearance,
     haloOf: (message) => (message === target ? haloWidth : 0),
     obstacles: obstaclesOf(geometry),
   });

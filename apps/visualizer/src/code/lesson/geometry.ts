@@ -10,6 +10,8 @@ export interface Geometry extends Layout {
   readonly isNarrow: boolean;
   /** The radius of an acceptor, and half the side of a proposer. */
   readonly radius: number;
+  /** The horizontal distance between the center of a node and a message. It leaves room for the names of the sets. */
+  readonly clearance: number;
   /** The card that shows an acceptor's disk. `height` is its maximum height. */
   readonly disk: { readonly x: number; readonly width: number; readonly height: number };
 }
@@ -45,6 +47,7 @@ export function geometryOf(size: Size, generals: number, acceptors: number, hasS
     containerHeightMin: Math.ceil(heightMin * (isNarrow ? 0.96 : 0.91)),
     isNarrow,
     radius,
+    clearance: radius + (isNarrow ? (hasSets ? 10 : 3) : 14),
     generals: layoutColumn(generals, isNarrow ? 38 : 96, 0).map(({ x, y }) => ({ x, y: y - lift })),
     acceptors: layoutColumn(acceptors, diskX - radius - (isNarrow ? 18 : 32), setMargin),
     disk: { x: diskX, width: diskWidth, height: (height - headHeight - 2 * setMargin) / acceptors - 4 },
