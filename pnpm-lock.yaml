@@ -674,9 +674,6 @@ importers:
       classic-level:
         specifier: 'catalog:'
         version: 3.0.0
-      level:
-        specifier: 'catalog:'
-        version: 10.0.0
     devDependencies:
       '@quorate/replica':
         specifier: workspace:*
@@ -825,6 +822,9 @@ importers:
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
+      level:
+        specifier: 'catalog:'
+        version: 10.0.0
       playwright-core:
         specifier: 'catalog:'
         version: 1.66.1

@@ -79,6 +79,7 @@ catalog:
   hdr-histogram-js: 3.0.1
   knip: 6.63.0
   kubernetes-models: 5.1.0
+  # Only for the archived programs of release 0.8.0.
   level: 10.0.0
   oxlint-tsgolint: 7.1.2003
   oxlint: 1.101.0

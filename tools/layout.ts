@@ -68,8 +68,8 @@ const libraries: readonly Folder[] = [
     name: "@quorate/store-level",
     imports: ["@quorate/synod", "@quorate/varint", "node:*"],
     // Any other read of LevelDB could hold a snapshot during a write (R51).
-    importsOfFile: { "src/leveldb/database.ts": ["level", "classic-level"] },
-    inTests: ["@quorate/replica", "level", "classic-level"],
+    importsOfFile: { "src/leveldb/database.ts": ["classic-level"] },
+    inTests: ["@quorate/replica", "classic-level"],
   },
   {
     path: "packages/transport-grpc",

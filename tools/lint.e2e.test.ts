@@ -76,7 +76,7 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
   ["apps/node/src/net/tls/b.ts", `import "../../grpc/server.ts";`, "no-restricted-imports"],
   ["apps/node/src/net/tls/c.ts", `import "../../main.ts";`, "no-restricted-imports"],
   ["packages/store-level/src/a.ts", `import "@quorate/replica";`, "no-restricted-imports"],
-  ["packages/store-level/src/b.ts", `import "level";`, "no-restricted-imports"],
+  ["packages/store-level/src/b.ts", `import "classic-level";`, "no-restricted-imports"],
   ["packages/store-level/src/leveldb/c.ts", `import "classic-level";`, "no-restricted-imports"],
   ["packages/transport-grpc/src/a.ts", `import "@quorate/membership";`, "no-restricted-imports"],
   ["packages/client/src/a.ts", `import "@quorate/replica";`, "no-restricted-imports"],
@@ -139,7 +139,7 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
 const allowed: readonly (readonly [file: string, source: string])[] = [
   ["packages/membership/src/ok.ts", `export { zeroBallot } from "@quorate/synod";`],
   ["packages/store-level/src/ok.ts", `export * from "@quorate/synod/store";`],
-  ["packages/store-level/src/leveldb/database.ts", `export { Level } from "level";`],
+  ["packages/store-level/src/leveldb/database.ts", `export { ClassicLevel } from "classic-level";`],
   ["packages/client/src/ok.ts", `import type { Machine } from "@quorate/machine"; export type M = Machine;`],
   ["packages/synod/src/ok.test.ts", `import "vitest"; import "node:fs"; import "./index.ts";`],
   ["packages/synod/src/ok.test-support.ts", `import "fast-check"; export const now: number = Date.now();`],

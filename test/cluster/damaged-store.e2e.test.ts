@@ -98,9 +98,11 @@ interface Database {
 /** Flips a bit in some records of a closed store, leaving its files structurally valid. */
 async function damageRecords(directory: string, count: number): Promise<void> {
   const require = createRequire(createRequire(import.meta.url).resolve("@quorate/store-level/package.json"));
-  const { Level } = require("level") as { readonly Level: new (path: string, options: object) => Database };
+  const { ClassicLevel } = require("classic-level") as {
+    readonly ClassicLevel: new (path: string, options: object) => Database;
+  };
   const options = { keyEncoding: "buffer", valueEncoding: "buffer", compression: false } as const;
-  const database = new Level(directory, options);
+  const database = new ClassicLevel(directory, options);
   const records = await database.iterator({ gte: Buffer.from("\xb3key/", "latin1"), limit: count }).all();
   expect(records).toHaveLength(count);
   for (const [, record] of records) record[record.length >> 1] = (record[record.length >> 1] ?? 0) ^ 4;

@@ -39,7 +39,7 @@ export async function checkInstallation(test: TestContext, installation: Install
   copyFileSync(join(import.meta.dirname, "load-modules.ts"), join(cwd, "load-modules.mts"));
   const loaded = await runIsolated(node, "--experimental-import-meta-resolve", "load-modules.mts", ...packages);
   // One module for each kind of call, so that a change in the build's output cannot empty the search.
-  const samples = ["./traces.js", "./cli/heap.js", "@peculiar/x509", "amaro", "level"];
+  const samples = ["./traces.js", "./cli/heap.js", "@peculiar/x509", "amaro", "classic-level"];
   test.expect(loaded.split("\n")).toEqual(test.expect.arrayContaining(samples));
   await runIsolated("bash", join(import.meta.dirname, "every-command.sh"));
 }

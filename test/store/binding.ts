@@ -42,8 +42,7 @@ export class WrappedBinding {
 
   constructor() {
     const storeManifest = createRequire(import.meta.url).resolve("@quorate/store-level/package.json");
-    const level = createRequire(storeManifest).resolve("level");
-    this.#binding = createRequire(level)("classic-level/binding") as Binding;
+    this.#binding = createRequire(storeManifest)("classic-level/binding") as Binding;
     this.#original = { ...this.#binding };
     for (const operation of ["write", "read"] as const) {
       for (const name of callsByOperation[operation]) {

@@ -12,7 +12,7 @@ const prelude = `
   import { setTimeout as sleep } from "node:timers/promises";
   const { openLevelStore } = await import(${JSON.stringify(join(root, "packages/store-level/src/index.ts"))});
   // The table size of a small disk keeps the case short.
-  const binding = createRequire(createRequire(${JSON.stringify(join(root, "packages/store-level/package.json"))}).resolve("level"))("classic-level/binding"), { db_open } = binding;
+  const binding = createRequire(${JSON.stringify(join(root, "packages/store-level/package.json"))})("classic-level/binding"), { db_open } = binding;
   binding.db_open = (context, path, options) => db_open(database = context, path, { ...options, maxFileSize: 2 ** 20 });
   let database, store, counter;
   const reopen = async (mebibytes) => {

@@ -13,7 +13,7 @@ const writer = `
   import { writeSync } from "node:fs";
   import { createRequire } from "node:module";
   import { openLevelStore } from ${JSON.stringify(join(root, "packages/store-level/src/index.ts"))};
-  const { prototype } = createRequire(${storePackage})("level").Level;
+  const { prototype } = createRequire(${storePackage})("classic-level").ClassicLevel;
   const { open } = prototype;
   let level;
   prototype.open = function (...args) { return open.apply((level = this), args); };

@@ -1,6 +1,6 @@
 // @isolated: replaces methods of LevelDB
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { Level } from "level";
+import { ClassicLevel } from "classic-level";
 import { afterEach, describe, expect, it, type MockInstance, vi } from "vitest";
 import {
   batchOf,
@@ -17,7 +17,7 @@ afterEach(() => {
 
 /** Spies on the `write` method of LevelDB's chained batches. */
 async function spyOnWrites(): Promise<MockInstance<(options?: unknown) => Promise<void>>> {
-  const database = new Level(await scratchDirectory());
+  const database = new ClassicLevel(await scratchDirectory());
   await database.open();
   const batch = database.batch();
   const proto = Object.getPrototypeOf(Object.getPrototypeOf(batch)) as { write: (options?: unknown) => Promise<void> };
@@ -27,7 +27,7 @@ async function spyOnWrites(): Promise<MockInstance<(options?: unknown) => Promis
 }
 
 async function iteratorPrototype(): Promise<{ nextv(count: number): Promise<unknown[]> }> {
-  const database = new Level(await scratchDirectory());
+  const database = new ClassicLevel(await scratchDirectory());
   await database.open();
   const iterator = database.iterator();
   await database.close();
@@ -37,11 +37,11 @@ async function iteratorPrototype(): Promise<{ nextv(count: number): Promise<unkn
 describe("write batches", () => {
   it("are synced before they are acknowledged, including those for formatting and erasing", async () => {
     const writes = await spyOnWrites();
-    const batches = vi.spyOn(Level.prototype, "batch");
+    const batches = vi.spyOn(ClassicLevel.prototype, "batch");
     const unsynced = [
-      vi.spyOn(Level.prototype, "put"),
-      vi.spyOn(Level.prototype, "del"),
-      vi.spyOn(Level.prototype, "clear"),
+      vi.spyOn(ClassicLevel.prototype, "put"),
+      vi.spyOn(ClassicLevel.prototype, "del"),
+      vi.spyOn(ClassicLevel.prototype, "clear"),
     ];
     const store = createTestStore(await scratchDirectory());
     await store.open();

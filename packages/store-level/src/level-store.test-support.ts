@@ -2,8 +2,7 @@ import { cp, link, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AcceptorStore, Register, StoreBatch } from "@quorate/synod/store";
-import type { ClassicLevel } from "classic-level";
-import { Level } from "level";
+import { ClassicLevel } from "classic-level";
 import { onTestFinished } from "vitest";
 import { openLevelStore, StoreError } from "./index.ts";
 
@@ -41,9 +40,9 @@ export function batchOf(registers: StoreBatch["registers"], registersTotal: numb
 /** Runs a function on the raw LevelDB database of a closed store. */
 export async function withDatabase(
   directory: string,
-  work: (database: Level<Buffer, Buffer>) => Promise<void>,
+  work: (database: ClassicLevel<Buffer, Buffer>) => Promise<void>,
 ): Promise<void> {
-  const database = new Level<Buffer, Buffer>(directory, {
+  const database = new ClassicLevel<Buffer, Buffer>(directory, {
     keyEncoding: "buffer",
     valueEncoding: "buffer",
     compression: false,
@@ -76,6 +75,6 @@ export async function copyStore(from: string, to: string, changed: string): Prom
 }
 
 /** Compacts all tables of a raw database. */
-export async function compactAll(database: Level<Buffer, Buffer> | ClassicLevel<Buffer, Buffer>): Promise<void> {
-  await (database as ClassicLevel<Buffer, Buffer>).compactRange(Buffer.of(0), Buffer.of(0xff));
+export async function compactAll(database: ClassicLevel<Buffer, Buffer>): Promise<void> {
+  await database.compactRange(Buffer.of(0), Buffer.of(0xff));
 }

@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { newestLevel } from "@quorate/synod/store";
-import { Level } from "level";
+import { ClassicLevel } from "classic-level";
 import { describe, expect, it } from "vitest";
 import { crc32c } from "./files/crc32c.ts";
 import { openLevelStore } from "./index.ts";
@@ -92,14 +92,14 @@ describe("opening a directory", () => {
 
   it.each([true, false])("rejects another program's LevelDB database (compressed: %s)", async (compression) => {
     const directory = await scratchDirectory();
-    const other = new Level(directory, { compression });
+    const other = new ClassicLevel(directory, { compression });
     for (let index = 0; index < 100; index++) await other.put(`key ${index}`, "value ".repeat(1000));
     await other.close();
     // Reopening flushes the written data to a table.
     await other.open();
     await other.close();
     expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("FOREIGN");
-    const again = new Level(directory);
+    const again = new ClassicLevel(directory);
     expect(await again.get("key 99")).toBe("value ".repeat(1000));
     await again.close();
   });
@@ -315,7 +315,7 @@ describe("missing LevelDB files", () => {
   });
 });
 
-async function flipByte(database: Level<Buffer, Buffer>, key: Buffer): Promise<void> {
+async function flipByte(database: ClassicLevel<Buffer, Buffer>, key: Buffer): Promise<void> {
   const record = requireDefined(await database.get(key));
   const at = record.length >> 1;
   record[at] = (record[at] ?? 0) ^ 4;

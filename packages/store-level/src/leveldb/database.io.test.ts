@@ -12,13 +12,14 @@ import { EarlierRelease, oldVersion, victim } from "./misplaced.test-support.ts"
 describe("the storage engine", () => {
   it("is the version whose source was reviewed", () => {
     const fromStore = createRequire(import.meta.url);
-    const classic = createRequire(fromStore.resolve("level")).resolve("classic-level/package.json");
+    const classic = fromStore.resolve("classic-level/package.json");
     const fromClassic = createRequire(classic);
-    expect(classic).toBe(fromStore.resolve("classic-level/package.json"));
     expect(fromClassic("./package.json").version).toBe("3.0.0");
     expect(fromClassic("abstract-level/package.json").version).toBe("3.1.1");
     expect(readdirSync(join(dirname(classic), "deps/leveldb"))).toContain("leveldb-1.20");
     expect(readdirSync(join(dirname(classic), "deps/leveldb/patches"))).toEqual(["001-value-sink.patch"]);
+    // `level` would load any classic-level 3.x.
+    expect(fromStore("../../package.json").dependencies).not.toHaveProperty("level");
     expect(fromStore("../../package.json").dependencies).toMatchObject({
       "abstract-level": "catalog:",
       "classic-level": "catalog:",

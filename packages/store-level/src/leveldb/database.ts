@@ -1,5 +1,4 @@
-import type { ClassicLevel } from "classic-level";
-import { Level } from "level";
+import { ClassicLevel } from "classic-level";
 import { ReadWriteLock } from "./read-write-lock.ts";
 
 /** A key and its new record, or undefined to delete the key. */
@@ -65,9 +64,6 @@ const readAheadBytes = 256 * 1024;
 
 const levels = [0, 1, 2, 3, 4, 5, 6];
 
-/** In Node.js, `Level` is `ClassicLevel`. Its portable type omits the methods that browsers lack. */
-const LevelDb = Level as unknown as typeof ClassicLevel;
-
 /**
  * The only access to LevelDB. It **never writes while LevelDB lists a snapshot** (R51), because a compaction in version
  * 1.20 would then keep several versions of a key, and a later one could move the newest below an older one. The binding
@@ -91,7 +87,7 @@ export class Database {
     { writeBufferBytes, tableBytesMax }: DatabaseSizes,
     isNew: boolean,
   ): Promise<Database> {
-    const level = new LevelDb<Buffer, Buffer>(path, {
+    const level = new ClassicLevel<Buffer, Buffer>(path, {
       createIfMissing: isNew,
       keyEncoding: "buffer",
       valueEncoding: "buffer",
@@ -110,7 +106,7 @@ export class Database {
    * open an existing database.
    */
   static async isLocked(path: string): Promise<boolean> {
-    const probe = new LevelDb(path, { createIfMissing: false, errorIfExists: true });
+    const probe = new ClassicLevel(path, { createIfMissing: false, errorIfExists: true });
     try {
       await probe.open();
     } catch (error) {
@@ -122,7 +118,7 @@ export class Database {
 
   /** Rebuilds a closed database from whatever is readable, and silently discards the rest. */
   static repair(path: string): Promise<void> {
-    return LevelDb.repair(path);
+    return ClassicLevel.repair(path);
   }
 
   get(keys: readonly Buffer[]): Promise<readonly (Buffer | undefined)[]> {
