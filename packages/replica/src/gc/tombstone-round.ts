@@ -1,4 +1,4 @@
-import { type Member, levelOf } from "@quorate/membership";
+import type { Member } from "@quorate/membership";
 import { type Ballot, type Found, type Report, type StoreId, sameBallot } from "@quorate/synod";
 import type { ResponseBody } from "../api/frame.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
@@ -43,9 +43,6 @@ interface Prepared {
 /** A store has values for the keys that do not fit into one reply, because it or this one has missed writes. */
 const tooLarge = { kind: "too-large" } as const;
 const contested = { kind: "contested" } as const;
-
-/** Below this format level, a store may run a release that removes only a tombstone of the collector's own ballot. */
-const agreementLevel = 8;
 
 /**
  * The first step of garbage collection (R14, step a), for a page of keys. All members promise one ballot for all keys.
@@ -107,7 +104,7 @@ async function prepareOnAll(
 
 /** The accept asks for no next promise, which would keep the tombstone from being removed. */
 async function settleTombstone(
-  { currentConfiguration, phases }: TombstoneRoundOptions,
+  { phases }: TombstoneRoundOptions,
   round: Round,
   key: string,
   { found: { value, unfinished }, reports }: Prepared,
@@ -117,9 +114,7 @@ async function settleTombstone(
   // The tombstone of an unfinished transaction may yet be rolled back (M9).
   if (unfinished !== undefined) return contested;
   if (value === undefined || !isTombstone(value)) return { kind: "no-tombstone" };
-  const { configuration } = currentConfiguration;
-  const maySkipAccept = configuration !== undefined && levelOf(configuration) >= agreementLevel;
-  if (maySkipAccept && isAgreedByAll(reports, ballot.epoch)) return { kind: "settled", ...round };
+  if (isAgreedByAll(reports, ballot.epoch)) return { kind: "settled", ...round };
   const tracker = new PhaseTracker(arrival);
   const verdict = await phases.accept(quorumContext, key, { ballot, value, next: undefined }, tracker);
   return verdict.kind === "won" ? { kind: "settled", ...round } : tracker.outcomeOf(verdict, quorumContext.members);
