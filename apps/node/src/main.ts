@@ -24,5 +24,11 @@ async function loadForNode(): Promise<unknown> {
 
 async function loadForClient(): Promise<unknown> {
   const { loadBundle } = await import("./load-bundle.ts");
-  return loadBundle(`${import.meta.dirname}/cli/bundle.cjs`, process.argv[2] ?? "");
+  const bundled = loadBundle(`${import.meta.dirname}/cli/bundle.cjs`, process.argv[2] ?? "");
+  // Node.js 26 can abort during a fast API call. V8 accepts cached code only under the flags with which it was saved,
+  // so they are off only after the bundle has been loaded, and until its code is saved.
+  const { setFlagsFromString } = process.getBuiltinModule("node:v8");
+  setFlagsFromString("--no-turbo-fast-api-calls");
+  process.prependOnceListener("exit", () => setFlagsFromString("--turbo-fast-api-calls"));
+  return bundled;
 }

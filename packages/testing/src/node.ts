@@ -1,3 +1,4 @@
+import { setFlagsFromString } from "node:v8";
 import { type Current, type NodeId, defaultReplicaLimits, openReplica } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { type Logger, type Machines, type Services, createServices } from "@quorate/services";
@@ -89,6 +90,8 @@ export class TestNode {
       attention.stored(register, current, isOwn);
       if (isChange && !isRenewal && owner.alive) onWrite();
     };
+    // Node.js 26 can abort during a fast API call, such as `Buffer.compare` of two small values.
+    setFlagsFromString("--no-turbo-fast-api-calls");
     const replica = await openReplica({
       ...services.replicaOptions,
       attention: { ...attention, stored: onStored },

@@ -122,6 +122,8 @@ export class MachineProcess {
     this.#additions = additions;
     const flags = inheritableFlags(process.execArgv);
     const args = [
+      // Node.js 26 can abort during such a call, which machine code may make too.
+      "--no-turbo-fast-api-calls",
       ...flags,
       `--max-old-space-size=${heapMebibytes}`,
       `--max-semi-space-size=${semiSpaceMebibytes()}`,
