@@ -14,7 +14,7 @@ const outdir = join(dist, "cli");
 
 /** The packages that every client command loads. All others stay external, and are loaded by the commands that use them. */
 const inClient =
-  /^(commander|@quorate\/(client(\/local|\/tls)?|protos\/calls|machine|membership(\/internal)?|primitives|synod(\/store)?|varint|services\/values))$/;
+  /^(commander|@quorate\/(client(\/local|\/tls)?|protos\/(calls|compression)|machine|membership(\/internal)?|primitives|synod(\/store)?|varint|services\/values))$/;
 /** Third-party packages stay external, so that users can update them. The visualizer locates its own files. */
 const inServer = /^(commander$|@quorate\/(?!visualizer$))/;
 

@@ -1,5 +1,7 @@
 // The framing of gRPC messages, shared with the servers of this repository. It is not part of the public API.
 
+export { checkCompression } from "@quorate/protos/compression";
+
 const headerBytes = 5;
 
 /** Adds gRPC's prefix to a message: a flag for compression, and the length. */

@@ -1,4 +1,5 @@
 // What the other packages of quorate need beyond the public entry points. It may change in any release.
+export { acceptedEncodings, announceEncodings } from "./compression.ts";
 export { errorResponseOf } from "./error-response.ts";
 export { outdatedPeerAdvice, restoredRejection } from "./hello.ts";
 export { checkServerUsage } from "./peer-certificate.ts";

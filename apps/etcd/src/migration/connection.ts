@@ -97,7 +97,11 @@ export class Connection {
     try {
       const reader = new FrameReader(messageBytesMax);
       for await (const chunk of this.#exchange(method.path, body, poll ? encode(poll) : undefined)) {
-        for (const { message } of reader.push(chunk)) yield method.response.decode(message);
+        for (const { flag, message } of reader.push(chunk)) {
+          if (flag !== 0)
+            throw new EtcdError(13, `etcd at ${this.#url} sent a compressed response without being asked`);
+          yield method.response.decode(message);
+        }
       }
     } catch (cause) {
       if (cause instanceof EtcdError) throw cause;

@@ -8,7 +8,7 @@ import {
   credentials,
   status,
 } from "@grpc/grpc-js";
-import { type Configuration, type ConfigurationEntry, enterJoint } from "@quorate/membership";
+import { type Configuration, type ConfigurationEntry, enterJoint, newestLevel } from "@quorate/membership";
 import { OperationError, type Reason } from "@quorate/replica";
 import {
   type ChangeProgressReceived,
@@ -334,7 +334,7 @@ describe("a streamed membership change", () => {
         bytesDone: "432",
         silent: [],
         changeId: "",
-        level: "8",
+        level: String(newestLevel),
       },
     ]);
   });

@@ -15,20 +15,25 @@ export function rejectPeerCalls(paths: readonly string[]): ServerInterceptor {
   };
 }
 
-/** Rejects all calls except those in `paths` with OVERLOADED. It is used for connections beyond the client limit. */
+/**
+ * Passes the calls in `paths` to `admit`, and rejects all others with OVERLOADED. It is used for connections beyond the
+ * client limit.
+ */
 export function rejectAllExcept(
   paths: readonly string[],
   node: Services,
   limiter: ConnectionLimiter,
+  admit: ServerInterceptor,
 ): ServerInterceptor {
-  return ({ path }, call) => {
-    if (paths.includes(path)) limiter.markAsPeer(call.getPeer());
-    else {
-      call.start = () => {
-        const { details = "", metadata = null } = toErrorResponse(node, path, tooManyConnectionsError(node));
-        call.sendStatus({ code: status.RESOURCE_EXHAUSTED, details, metadata });
-      };
+  return (method, call) => {
+    if (paths.includes(method.path)) {
+      limiter.markAsPeer(call.getPeer());
+      return admit(method, call);
     }
+    call.start = () => {
+      const { details = "", metadata = null } = toErrorResponse(node, method.path, tooManyConnectionsError(node));
+      call.sendStatus({ code: status.RESOURCE_EXHAUSTED, details, metadata });
+    };
     return call as ServerInterceptingCall;
   };
 }

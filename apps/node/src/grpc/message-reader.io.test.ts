@@ -1,19 +1,19 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { connect } from "node:http2";
+import { type IncomingHttpHeaders, connect } from "node:http2";
 import { deflateSync, gzipSync } from "node:zlib";
 import { Server, type ServerDuplexStream, status } from "@grpc/grpc-js";
-import { services } from "@quorate/protos/contract";
+import { exchangeMethod, operateMethod, services } from "@quorate/protos/contract";
 import { RpcServer } from "@quorate/services/internal";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { bindFreePort, startGrpcServer } from "./server.test-support.ts";
 import { createAdmissionInterceptor } from "./admission.ts";
 
 const { path, requestSerialize } = services.KV.Put;
 
-function addPrefix(message: Buffer, isCompressed = false): Buffer {
-  const prefix = Buffer.of(Number(isCompressed), 0, 0, 0, 0);
+function addPrefix(message: Buffer, flag: boolean | number = false): Buffer {
+  const prefix = Buffer.of(Number(flag), 0, 0, 0, 0);
   prefix.writeUInt32BE(message.length, 1);
   return Buffer.concat([prefix, message]);
 }
@@ -58,9 +58,38 @@ it.each([
 it.each([
   ["inflates beyond the limit", gzipSync(Buffer.alloc(5_000_000)), "gzip", status.RESOURCE_EXHAUSTED],
   ["is cut off", gzipSync(message).subarray(0, -3), "gzip", status.INTERNAL],
-  ["has an unknown encoding", message, "snappy", status.UNIMPLEMENTED],
 ])("rejects a compressed request that %s", async (_, bytes, encoding, code) => {
   expect(await put([addPrefix(bytes, true)], encoding)).toEqual({ code, values: [] });
+});
+
+describe.each([
+  ["a put", path, 1_000],
+  ["a health check", "/grpc.health.v1.Health/Check", 1_000],
+  ["a session", operateMethod.path, 1_000],
+  ["a peer stream", exchangeMethod.path, 1_000],
+  ["a peer stream beyond the limit on clients", exchangeMethod.path, 0],
+])("%s", (_, method, clients) => {
+  it.each([
+    [1, undefined, status.INTERNAL, /Compressed-Flag/],
+    [1, "identity", status.INTERNAL, /Compressed-Flag/],
+    [2, "gzip", status.INTERNAL, /Compressed-Flag/],
+    [1, "gzip", status.INTERNAL, /decompress/],
+    [1, "snappy", status.UNIMPLEMENTED, /identity, deflate, gzip, got snappy/],
+  ])("rejects a plain message with the flag %i and the encoding %s", async (flag, encoding, code, details) => {
+    const onPeerStream = (call: ServerDuplexStream<Buffer, Buffer>) => void call.on("data", () => call.end());
+    const { port } = await startGrpcServer(memoryNode(new MemoryReplica()), undefined, clients, {}, onPeerStream);
+    const session = connect(`http://127.0.0.1:${port}`);
+    onTestFinished(() => session.destroy());
+    const headers = { ":method": "POST", ":path": method, "content-type": "application/grpc" };
+    const stream = session.request({ ...headers, "grpc-encoding": encoding });
+    const received: IncomingHttpHeaders = {};
+    for (const event of ["response", "trailers"]) stream.on(event, (fields) => Object.assign(received, fields));
+    await once(stream.end(addPrefix(message, flag)).resume(), "close");
+    expect(Number(received["grpc-status"])).toBe(code);
+    expect(decodeURI(String(received["grpc-message"]))).toMatch(details);
+    if (encoding === "gzip" || encoding === "snappy")
+      expect(received["grpc-accept-encoding"]).toBe("identity,deflate,gzip");
+  });
 });
 
 it.each([

@@ -1,7 +1,9 @@
 import type { ServerHttp2Stream } from "node:http2";
 import { unzipSync } from "node:zlib";
 import { status } from "@grpc/grpc-js";
+import { checkCompression } from "@quorate/protos/compression";
 import { smallBytes } from "@quorate/services/internal";
+import { acceptedEncodings, announceEncodings } from "@quorate/transport-grpc/internal";
 import { countReceived } from "../base/received-bytes.ts";
 
 /** The prefix of a gRPC message: a compression flag and a four-byte length. */
@@ -44,6 +46,7 @@ export class MessageReader {
     this.#sink = sink;
     this.#encoding = encoding;
     this.#bytesMax = bytesMax;
+    announceEncodings(stream, encoding);
     stream.on("data", (chunk: Buffer) => {
       countReceived(chunk.length);
       if (this.#state === "stopped") return;
@@ -92,7 +95,9 @@ export class MessageReader {
     if (this.#message === undefined) {
       if (this.#unread.length < prefixBytes) return false;
       const bytes = this.#unread.readUInt32BE(1);
-      this.#isCompressed = this.#unread[0] === 1;
+      this.#isCompressed = this.#unread[0] !== 0;
+      const fault = checkCompression(this.#unread.readUInt8(0), this.#encoding, acceptedEncodings);
+      if (fault !== undefined) return this.#fail(status[fault.code], fault.details);
       if (bytes > this.#bytesMax)
         return this.#fail(
           status.RESOURCE_EXHAUSTED,
@@ -110,17 +115,10 @@ export class MessageReader {
     this.#unread = from + copied === this.#unread.length ? noBytes : this.#unread.subarray(from + copied);
     this.#filled += from + copied;
     if (this.#filled < this.#message.length) return false;
-    return this.#isCompressed && this.#encoding !== "identity"
-      ? this.#inflate(this.#message)
-      : this.#deliver(this.#message);
+    return this.#isCompressed ? this.#inflate(this.#message) : this.#deliver(this.#message);
   }
 
   #inflate(compressed: Buffer): boolean {
-    if (this.#encoding !== "gzip" && this.#encoding !== "deflate")
-      return this.#fail(
-        status.UNIMPLEMENTED,
-        `Received message compressed with unsupported encoding "${this.#encoding}"`,
-      );
     let message: Buffer;
     try {
       message = unzipSync(compressed, { maxOutputLength: this.#isReserved ? this.#bytesMax : smallBytes });

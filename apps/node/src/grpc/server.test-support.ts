@@ -1,5 +1,5 @@
 import { promisify } from "node:util";
-import { type Server, ServerCredentials, type ServerOptions } from "@grpc/grpc-js";
+import { type Server, ServerCredentials, type ServerDuplexStream, type ServerOptions } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
 import type { Services } from "@quorate/services/internal";
 import { onTestFinished } from "vitest";
@@ -7,16 +7,17 @@ import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { createGrpcServer } from "./server.ts";
 
-/** Serves a node over gRPC on a free port until the test ends. Its peer service ends every stream immediately. */
+/** Serves a node over gRPC on a free port until the test ends. By default, it ends every peer stream at once. */
 export async function startGrpcServer(
   node: Services,
   certificates?: Certificates,
   clients = 1_000,
   options: ServerOptions = {},
+  onPeerStream = (call: ServerDuplexStream<Buffer, Buffer>): void => void call.end(),
 ) {
   const peer = {
     definition: { Exchange: exchangeMethod },
-    implementation: { Exchange: (call: { end(): void }) => call.end() },
+    implementation: { Exchange: onPeerStream },
   };
   const limiter = new ConnectionLimiter({ clients, spare: 2 }, node.log);
   const server = createGrpcServer(node, peer, limiter, options, certificates);

@@ -33,7 +33,7 @@ it("R89: refuses the streams that exceed the limit on all connections together, 
   expect(served).toBe(24);
   expect(codes.filter((code) => code === constants.NGHTTP2_REFUSED_STREAM)).toHaveLength(76);
   for (const session of sessions) expect(await request(session)).toBe(constants.NGHTTP2_NO_ERROR);
-  expect(sessions.map(({ remoteSettings }) => remoteSettings.maxConcurrentStreams)).toEqual(
-    sessions.map(() => 2 ** 32 - 1),
-  );
+  // The connection that was never held has received no limit, which Node.js reports as 2³²−1.
+  const limits = sessions.map(({ remoteSettings }) => remoteSettings.maxConcurrentStreams ?? 0);
+  expect(limits.toSorted((one, other) => one - other)).toEqual([...Array(4).fill(2 ** 31 - 1), 2 ** 32 - 1]);
 });

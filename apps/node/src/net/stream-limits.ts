@@ -13,7 +13,8 @@ export const streamLimits = {
   maxSessionRejectedStreams: 100_000,
 } as const;
 
-const unlimitedStreams = 2 ** 32 - 1;
+/** The highest stream id. The OkHttp transport of grpc-java reads a higher limit as negative, and opens no more streams. */
+const unlimitedStreams = 2 ** 31 - 1;
 
 /** The event `stream` comes too late for a connection's first data: Node.js has created all its streams by then. */
 const onStreamCreated = new WeakMap<object, () => void>();
