@@ -19,6 +19,7 @@ import {
   openReplica,
 } from "@quorate/replica";
 import { describeOutdatedAddress, rejectForeignStore } from "./identity-checks.ts";
+import { rejectInvalidCompression } from "./compression.ts";
 import {
   type GrpcTransportOptions,
   type TransportEvent,
@@ -121,7 +122,7 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
     onEvent: options.onTransportEvent ?? warnings.onTransportEvent,
   };
   const transport = createGrpcTransport(transportOptions);
-  const server = new Server(peerServerOptions(transportLimits));
+  const server = new Server({ ...peerServerOptions(transportLimits), interceptors: [rejectInvalidCompression] });
   const stopServing = () => transport.close().then(() => stopServer(server, options));
   try {
     const { definition, implementation } = transport.service();

@@ -4,9 +4,10 @@ import { messageOf, timerMsMax } from "@quorate/primitives";
 import { type Part, noBytes } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Channel } from "./calls.ts";
-import { FrameReader, frame } from "./grpc-frames.ts";
+import { FrameReader, acceptedEncodings, frame, requireAcceptedCompression } from "./grpc-frames.ts";
 
 const responseHeaders = { ":status": 200, "content-type": "application/grpc" };
+const encodingHeaders = { ...responseHeaders, "grpc-accept-encoding": acceptedEncodings.join() };
 const responseOptions = { waitForTrailers: true, sendDate: false };
 const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 };
 const messageLengthMax = 1_024;
@@ -38,6 +39,7 @@ export class GrpcChannel implements Channel {
   *read(chunk: Buffer, reserve?: (bytes: number) => void): Iterable<Uint8Array> {
     this.#reserve = reserve;
     for (const { flag, message } of this.#frames.push(chunk)) {
+      requireAcceptedCompression(flag, this.#encoding);
       // gzip ends with the size of its content. If that is wrong, the caller still counts the result.
       if (flag !== 0 && message.length >= 4)
         reserve?.(Math.min(this.#maxBytes, message.readUInt32LE(message.length - 4)));
@@ -61,7 +63,7 @@ export class GrpcChannel implements Channel {
     if (stream.closed || stream.destroyed) return;
     const sendStatus = (): void => {
       if (stream.headersSent) stream.sendTrailers(statusOf(error));
-      else stream.respond({ ...responseHeaders, ...statusOf(error) }, { endStream: true });
+      else stream.respond({ ...this.#responseHeaders, ...statusOf(error) }, { endStream: true });
       // The stream would stay open until the client ends its side. Node.js sends trailers in the next turn.
       if (!stream.readableEnded) setImmediate(() => stream.close());
     };
@@ -69,15 +71,18 @@ export class GrpcChannel implements Channel {
     else sendStatus();
   }
 
+  get #responseHeaders(): OutgoingHttpHeaders {
+    return this.#encoding === "identity" ? responseHeaders : encodingHeaders;
+  }
+
   #writeBytes(bytes: Uint8Array): void {
     const stream = this.output;
     if (stream.closed || stream.destroyed || bytes.length === 0) return;
-    if (!stream.headersSent) stream.respond(responseHeaders, responseOptions);
+    if (!stream.headersSent) stream.respond(this.#responseHeaders, responseOptions);
     stream.write(bytes);
   }
 
   #decompress(message: Buffer): Buffer {
-    if (this.#encoding !== "gzip") throw new EtcdError(12, `grpc: compression must be gzip, got ${this.#encoding}`);
     try {
       return gunzipSync(message, { maxOutputLength: this.#maxBytes });
     } catch (error) {

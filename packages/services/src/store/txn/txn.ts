@@ -72,7 +72,7 @@ export async function runPlan(
     return await (mayWrite ? node.router.runAt(node, undefined, registers, deadline, () => runHere()) : runHere());
   const leases = leaseRegisters.length > 0 ? { isAdministrator: !isRestricted(node) } : undefined;
   // A read needs no promises. Group commit evaluates transactions one by one, so state machine code would delay
-  // unrelated transactions. An older coordinator declines leases.
+  // unrelated transactions.
   const followsOwner = mayWrite && leases === undefined && ![...txn.success, ...txn.failure].some(isInstanceStep);
   const forward = (coordinator: StoreId) => {
     const machines = machineFingerprintsOf(node, txn);
