@@ -334,9 +334,9 @@ export interface ListRequest {
   readonly keysOnly: boolean;
   /** Lists in descending order. `after` and `next` then refer to that order. */
   readonly reverse: boolean;
-  /** Makes `limit` only the size of a page, so that one snapshot covers all of them. The first request must not set `after`. While a voter runs a release without peer protocol 9, only a list with this field is a snapshot. */
+  /** Makes `limit` only the size of a page, so that one snapshot covers all of them. The first request must not set `after`. */
   readonly snapshot: boolean;
-  /** The `mark` of the previous page, if it had one. */
+  /** Must be empty. */
   readonly mark: string;
   /** Reads these keys (at most 128) atomically instead of a range. Keys that do not exist are omitted. Do not combine with any other field except `keys_only`. */
   readonly keys: readonly string[];
@@ -1647,7 +1647,7 @@ export interface ListResponse {
   readonly entries: readonly ListEntry[];
   /** The value of `after` for the next page. Empty on the last page. A page can have no entries without being the last. */
   readonly next: string;
-  /** Set only by a node without peer protocol 9, whose snapshot is valid only once its last page has been returned. */
+  /** Always empty. */
   readonly mark: string;
   /** In the empty pages before the snapshot is taken: the number of keys that the node has compared. */
   readonly compared?: number | undefined;
