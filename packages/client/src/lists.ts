@@ -57,12 +57,18 @@ const pageOptionNames = { prefix: true, after: true, limit: true, reverse: true,
 /** The maximum number of attempts to get the first entry of a snapshot. */
 const snapshotAttemptsMax = 5;
 
+/** The end of a cursor for whose list a node keeps a snapshot. */
+const openCursorPattern = /~\d+\.[^~]+~[\da-f]{8}$/;
+
+/** How long leaving a list may take. */
+const releaseTimeoutMs = 1_000;
+
 /** Lists keys, fetching each page on demand. */
 export async function* listEntries(operator: Operator, options: ListOptions = {}): AsyncGenerator<ListedEntry, void> {
   requireOptions(options, { ...pageOptionNames, withTtl: true });
   const { withTtl = false, ...paging } = options;
   requireBooleans({ withTtl });
-  const pages = iteratePages(paging, (page) => fetchKeysPage(operator, { ...page, withTtl }, false, options));
+  const pages = iteratePages(paging, (page, call) => fetchKeysPage(operator, { ...page, withTtl }, false, call));
   for await (const entries of pages) {
     const receivedAtMs = operator.platform.now();
     for (const { key, value, revision, version, ttlMs } of entries) {
@@ -79,7 +85,7 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
 
 /** Lists keys without their values. */
 export async function* listKeys(operator: Operator, options: ListOptions = {}): AsyncGenerator<string, void> {
-  for await (const entries of iteratePages(options, (page) => fetchKeysPage(operator, page, true, options))) {
+  for await (const entries of iteratePages(options, (page, call) => fetchKeysPage(operator, page, true, call))) {
     for (const { key } of entries) yield key;
   }
 }
@@ -118,9 +124,9 @@ export async function* listStates<Machine extends AnyMachine>(
   options: ListOptions = {},
 ): AsyncGenerator<ListedState<StateOf<Machine> | Json>, void> {
   const name = requireText("machine name", typeof machine === "string" ? machine : machine.name);
-  const pages = iteratePages(options, async (page) => {
+  const pages = iteratePages(options, async (page, call) => {
     const operation = { kind: "listStates", machine: name, ...page } as const;
-    const { states, ...rest } = await operator.operate("list", "read", operation, options);
+    const { states, ...rest } = await operator.operate("list", "read", operation, call);
     return { ...rest, entries: states };
   });
   for await (const states of pages) {
@@ -147,29 +153,49 @@ interface Page<Listed> {
  */
 async function* iteratePages<Listed>(
   options: ListOptions,
-  fetchPage: (page: ListPart) => Promise<Page<Listed>>,
+  fetchPage: (page: ListPart, call: CallOptions) => Promise<Page<Listed>>,
 ): AsyncGenerator<readonly Listed[], void> {
   const first = firstPageOf(options);
   const { limit = Number.POSITIVE_INFINITY, onProgress } = options;
-  let [page, left, attempts] = [first, limit, 1];
+  let [after, left, attempts] = [first.after, limit, 1];
   let hasYielded = false;
-  while (left > 0) {
-    const fetched = await fetchPage({ ...page, limit: left < pageMax ? left : 0 }).catch((error: unknown) => {
-      // Entries that have been yielded cannot be taken back.
-      const isLost = error instanceof QuorateError && error.reason === "RANGE_CHANGED";
-      if (!isLost || hasYielded || attempts++ === snapshotAttemptsMax) throw error;
-    });
-    if (fetched === undefined) {
-      page = first;
-      continue;
+  /** The last cursor that names a snapshot on a node. */
+  let open: string | undefined;
+  const release = async (): Promise<void> => {
+    if (open === undefined) return;
+    // A node that ignores `release` returns a page, which the limit keeps small.
+    const page = { ...first, after: open, limit: 1, release: true };
+    open = undefined;
+    // If this fails, the snapshot expires.
+    await fetchPage(page, { ...options, signal: undefined, timeoutMs: releaseTimeoutMs }).catch(() => undefined);
+  };
+  let isYielding = false;
+  try {
+    while (left > 0) {
+      const page = { ...first, after, limit: left < pageMax ? left : 0 };
+      const fetched = await fetchPage(page, options).catch((error: unknown) => {
+        // Entries that have been yielded cannot be taken back.
+        const isLost = error instanceof QuorateError && error.reason === "RANGE_CHANGED";
+        if (isLost) open = undefined;
+        if (!isLost || hasYielded || attempts++ === snapshotAttemptsMax) throw error;
+      });
+      after = fetched?.next ?? first.after;
+      if (fetched === undefined) continue;
+      const { entries, next, compared } = fetched;
+      if (openCursorPattern.test(next)) open = next;
+      else void release();
+      if (compared) onProgress?.(compared);
+      hasYielded ||= entries.length > 0;
+      isYielding = true;
+      yield entries;
+      isYielding = false;
+      if (next === "") return;
+      left -= entries.length;
     }
-    const { entries, next, compared } = fetched;
-    if (compared) onProgress?.(compared);
-    page = { ...first, after: next };
-    hasYielded ||= entries.length > 0;
-    yield entries;
-    if (next === "") return;
-    left -= entries.length;
+  } finally {
+    // A caller that has left its loop may close the client next. An error is not delayed.
+    const releasing = release();
+    if (isYielding && options.signal?.aborted !== true) await releasing;
   }
 }
 

@@ -83,9 +83,9 @@ function sendList(
   send: ReturnType<typeof createSender>,
   operation: SessionOperation & { readonly kind: "list" | "listStates" },
 ): Promise<CallResult<OperationResponse>> {
-  const noSnapshot = operation.noSnapshot === true;
+  const flags = { noSnapshot: operation.noSnapshot === true, release: operation.release === true };
   if (operation.kind === "listStates") {
-    return send(services.Machine.List, { ...operation, noSnapshot }, ({ states, next, mark, compared }) => {
+    return send(services.Machine.List, { ...operation, ...flags }, ({ states, next, mark, compared }) => {
       return {
         kind: "listStates",
         states: states.map(withNumericVersion),
@@ -95,7 +95,7 @@ function sendList(
       };
     });
   }
-  const request = { ...operation, noSnapshot, withTtl: operation.withTtl === true, keys: [...operation.keys] };
+  const request = { ...operation, ...flags, withTtl: operation.withTtl === true, keys: [...operation.keys] };
   return send(services.KV.List, request, (page) => {
     const entries = page.entries.map(({ ttlMs, ...entry }) =>
       ttlMs === undefined ? withNumericVersion(entry) : { ...withNumericVersion(entry), ttlMs: parseUint64(ttlMs) },

@@ -33,6 +33,7 @@ export interface ListQuery extends KeyRange {
 export interface SnapshotQuery extends ListQuery {
   /**
    * The `next` and `mark` of the previous part, or undefined for the first part. The range and order must not change.
+   * With an `entriesMax` of 0, that snapshot is released instead.
    */
   readonly before: { readonly next: string; readonly mark: string } | undefined;
   /** Ends the snapshot after the first part's `entriesMax` entries, so that the keys beyond them are not compared. */

@@ -83,8 +83,9 @@ async function readPage(
   const readable = readableRangesOf(node, namespace + prefix);
   const limits = { entriesMax: limit || defaultEntries, bytesMax: query.bytesMax ?? pageBytesMax };
   const page = { ...rangeOf(query, after), ...limits, keysOnly, reverse, ...readable, selects };
-  if (noSnapshot) return { ...(await replica.list(page, deadline)), mark: undefined };
   const before = mark === "" ? undefined : { next: namespace + after, mark };
+  if (query.release === true) return await replica.snapshot({ ...page, before, entriesMax: 0 }, deadline);
+  if (noSnapshot) return { ...(await replica.list(page, deadline)), mark: undefined };
   return await replica.snapshot({ ...page, before, isLimited: limit > 0 && !snapshot }, deadline);
 }
 
