@@ -54,6 +54,13 @@ export const profiles = {
   locks: { by: "simulator", plan: locksOnly, inGate: quickSeeds },
   "isolated-locks": { ...replicasWith(({ isolation, locks }) => isolation && locks === 1), inGate: 15 },
   lists: { by: "simulator", plan: { lists: 0.5 }, inGate: quickSeeds },
+  "distant-lists": {
+    by: "simulator",
+    from: 130_500_000,
+    includes: (seed) => seed % 2 === 1,
+    plan: { lists: 0.5 },
+    inGate: quickSeeds,
+  },
   raise: replicasWith(({ upgrades, firstLevel }) => upgrades > 0 && firstLevel < 7),
   "second-cluster": { ...replicasWith(({ secondCluster }) => secondCluster), inGate: 10 },
   "conditional-accepts": { by: "simulator", from: 84_000_000, includes: (seed) => seed % 2 === 1, inGate: quickSeeds },

@@ -40,7 +40,7 @@ const slowScenarioFiles = [
   "packages/services/src/store/{leases/faults,locks/lock-faults,idempotency/retention}.test.ts",
   "packages/services/src/store/txn/{router,slow-coordinator}.test.ts",
   "packages/services/src/{actors/alarms/faults,actors/messages/load,cluster/autopilot/scaling}.test.ts",
-  "packages/replica/src/{soak,transfers*,list-snapshots/throughput,forwarding/preferred-proposer,watch/atomic-transactions,proposer/faults}.test.ts",
+  "packages/replica/src/{soak,transfers*,list-snapshots/throughput,list-snapshots/distant,forwarding/preferred-proposer,watch/atomic-transactions,proposer/faults}.test.ts",
   "packages/replica/src/membership/{long-absence,newcomer-lost,slow-return}.test.ts",
   "packages/membership/src/coordinator/coordinator.random.test.ts",
   "packages/xstate/src/differential*.test.ts",
