@@ -53,6 +53,29 @@ it.for([
   });
 });
 
+it("a list of busy keys at a distant voter takes at most three round trips on average", async () => {
+  await withEmptyCluster({ flags: [] }, async (cluster) => {
+    const urls = await form(cluster, [22, 169, 189]);
+    const near = connect({ endpoints: urls.slice(0, 1), discovery: false });
+    onTestFinished(() => near.close());
+    const distant = connect({ endpoints: urls.slice(2), discovery: false });
+    onTestFinished(() => distant.close());
+    let puts = 0;
+    const put = (client: Client) => client.put(`busy/${puts++ % 50}`, String(puts));
+    await Promise.all(Array.from({ length: 50 }, () => put(near)));
+    await using _writer = new Callers([near], put);
+    const timesMs: number[] = [];
+    while (timesMs.length < 30) {
+      const startMs = performance.now();
+      expect(await Array.fromAsync(distant.list({ prefix: "busy/" }))).toHaveLength(50);
+      timesMs.push(Math.round(performance.now() - startMs));
+    }
+    const averageMs = timesMs.reduce((sum, each) => sum + each) / timesMs.length;
+    console.log(`lists at a distant voter: ${averageMs.toFixed(0)} ms on average (${timesMs.join(" ")}), ${puts} puts`);
+    expect(averageMs).toBeLessThanOrEqual(3 * 169);
+  });
+});
+
 /** Forms the cluster, and resolves with the URLs for clients. `roundTripsMs` has n1 to n2, n1 to n3, and n2 to n3. */
 async function form(cluster: Cluster, roundTripsMs: readonly number[] | undefined): Promise<readonly string[]> {
   if (roundTripsMs === undefined) {

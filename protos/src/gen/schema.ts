@@ -1025,7 +1025,8 @@ export const schema: Namespace = {
                 "reverse": { "type": "bool", "id": 5 },
                 "snapshot": { "type": "bool", "id": 6 },
                 "mark": { "type": "string", "id": 7 },
-                "noSnapshot": { "type": "bool", "id": 8 }
+                "noSnapshot": { "type": "bool", "id": 8 },
+                "release": { "type": "bool", "id": 9 }
               }
             },
             "ListStatesResponse": {
@@ -1190,7 +1191,8 @@ export const schema: Namespace = {
                 "mark": { "type": "string", "id": 7 },
                 "keys": { "rule": "repeated", "type": "string", "id": 8 },
                 "withTtl": { "type": "bool", "id": 9 },
-                "noSnapshot": { "type": "bool", "id": 10 }
+                "noSnapshot": { "type": "bool", "id": 10 },
+                "release": { "type": "bool", "id": 11 }
               }
             },
             "ListResponse": {

@@ -344,6 +344,8 @@ export interface ListRequest {
   readonly withTtl?: boolean | undefined;
   /** Reads each key at some moment during its page. Such a list starts sooner, never pauses writes, and survives the loss of its node, but may show part of a transaction. */
   readonly noSnapshot?: boolean | undefined;
+  /** Frees the snapshot that `after` continues, and returns no entries. Send it when you leave a list before its end. Otherwise the node keeps the snapshot until it expires, or its space is needed. */
+  readonly release?: boolean | undefined;
 }
 
 export function readListRequest(reader: WireReader, m: any = { prefix: "", after: "", limit: 0, keysOnly: false, reverse: false, snapshot: false, mark: "", keys: [] }, isNested = true): ListRequest {
@@ -360,6 +362,7 @@ export function readListRequest(reader: WireReader, m: any = { prefix: "", after
       case 8: reader.countElement(); m.keys.push(reader.text()); break;
       case 9: { const value = reader.bool(); if (value !== false) m.withTtl = value; else delete m.withTtl; } break;
       case 10: { const value = reader.bool(); if (value !== false) m.noSnapshot = value; else delete m.noSnapshot; } break;
+      case 11: { const value = reader.bool(); if (value !== false) m.release = value; else delete m.release; } break;
       default: reader.skip();
     }
   }
@@ -378,6 +381,7 @@ export function writeListRequest(writer: WireWriter, m: ListRequest): void {
   if (m.keys !== undefined) for (const item of m.keys) writer.text(8, item);
   if (m.withTtl !== undefined && m.withTtl !== false) writer.bool(9, m.withTtl);
   if (m.noSnapshot !== undefined && m.noSnapshot !== false) writer.bool(10, m.noSnapshot);
+  if (m.release !== undefined && m.release !== false) writer.bool(11, m.release);
 }
 
 export function fromWireListRequest(wire: any): ListRequest {
@@ -392,6 +396,7 @@ export function fromWireListRequest(wire: any): ListRequest {
   if (wire.keys?.length) m.keys = wire.keys.map((item: any) => item);
   if (wire.withTtl != null && wire.withTtl !== false) m.withTtl = wire.withTtl;
   if (wire.noSnapshot != null && wire.noSnapshot !== false) m.noSnapshot = wire.noSnapshot;
+  if (wire.release != null && wire.release !== false) m.release = wire.release;
   return m;
 }
 
@@ -407,6 +412,7 @@ export function toWireListRequest(m: ListRequest): any {
   if (m.keys !== undefined) wire.keys = m.keys.map((item) => item);
   if (m.withTtl !== undefined && m.withTtl !== false) wire.withTtl = m.withTtl;
   if (m.noSnapshot !== undefined && m.noSnapshot !== false) wire.noSnapshot = m.noSnapshot;
+  if (m.release !== undefined && m.release !== false) wire.release = m.release;
   return wire;
 }
 
@@ -426,6 +432,8 @@ export interface ListStatesRequest {
   readonly mark: string;
   /** See ListRequest.no_snapshot. */
   readonly noSnapshot?: boolean | undefined;
+  /** See ListRequest.release. */
+  readonly release?: boolean | undefined;
 }
 
 export function readListStatesRequest(reader: WireReader, m: any = { machine: "", after: "", limit: 0, prefix: "", reverse: false, snapshot: false, mark: "" }, isNested = true): ListStatesRequest {
@@ -440,6 +448,7 @@ export function readListStatesRequest(reader: WireReader, m: any = { machine: ""
       case 6: m.snapshot = reader.bool(); break;
       case 7: m.mark = reader.text(); break;
       case 8: { const value = reader.bool(); if (value !== false) m.noSnapshot = value; else delete m.noSnapshot; } break;
+      case 9: { const value = reader.bool(); if (value !== false) m.release = value; else delete m.release; } break;
       default: reader.skip();
     }
   }
@@ -456,6 +465,7 @@ export function writeListStatesRequest(writer: WireWriter, m: ListStatesRequest)
   if (m.snapshot !== undefined && m.snapshot !== false) writer.bool(6, m.snapshot);
   if (m.mark !== undefined && m.mark !== "") writer.text(7, m.mark);
   if (m.noSnapshot !== undefined && m.noSnapshot !== false) writer.bool(8, m.noSnapshot);
+  if (m.release !== undefined && m.release !== false) writer.bool(9, m.release);
 }
 
 export function fromWireListStatesRequest(wire: any): ListStatesRequest {
@@ -468,6 +478,7 @@ export function fromWireListStatesRequest(wire: any): ListStatesRequest {
   if (wire.snapshot != null) m.snapshot = wire.snapshot;
   if (wire.mark != null) m.mark = wire.mark;
   if (wire.noSnapshot != null && wire.noSnapshot !== false) m.noSnapshot = wire.noSnapshot;
+  if (wire.release != null && wire.release !== false) m.release = wire.release;
   return m;
 }
 
@@ -481,6 +492,7 @@ export function toWireListStatesRequest(m: ListStatesRequest): any {
   if (m.snapshot !== undefined) wire.snapshot = m.snapshot;
   if (m.mark !== undefined) wire.mark = m.mark;
   if (m.noSnapshot !== undefined && m.noSnapshot !== false) wire.noSnapshot = m.noSnapshot;
+  if (m.release !== undefined && m.release !== false) wire.release = m.release;
   return wire;
 }
 

@@ -8,7 +8,10 @@ export type ExpectedContent = NonNullable<codec.CompareAndSetRequest["expected"]
 
 /** The paging and ordering fields that key and instance listings share. */
 export interface ListPart
-  extends Pick<codec.ListRequest, "prefix" | "after" | "limit" | "reverse" | "snapshot" | "mark" | "noSnapshot"> {}
+  extends Pick<
+    codec.ListRequest,
+    "prefix" | "after" | "limit" | "reverse" | "snapshot" | "mark" | "noSnapshot" | "release"
+  > {}
 
 /** One operation of a session: the fields of the corresponding unary request, tagged with `kind`. */
 export type SessionOperation =

@@ -7,6 +7,9 @@ const byComparison = (test: string): Killer => byTest(`${folder}/comparison.test
 const byPause = (test: string): Killer => byTest(`${folder}/pauses.test.ts`, test);
 const byView = (test: string): Killer => byTest(`${folder}/views.test.ts`, test);
 
+const byDistant = (test: string): Killer => byTest(`${folder}/distant.test.ts`, test);
+const byOpenList = (test: string): Killer => byTest(`${folder}/open-lists.test.ts`, test);
+
 /** Mutants of the snapshots of ranges. */
 export const listSnapshots: readonly Mutant[] = [
   {
@@ -57,7 +60,7 @@ export const listSnapshots: readonly Mutant[] = [
     name: "reported-lock-settles",
     rule: "L3",
     breaks: "a key that is locked during a comparison counts as settled",
-    rewrites: [inFile("comparison", "store === self && hasLock(value) ? [] : [store]", "[store]")],
+    rewrites: [inFile("comparison", "stores.includes(self) && hasLock(value)", "false")],
     killer: byComparison("locked its keys"),
   },
   {
@@ -94,6 +97,61 @@ export const listSnapshots: readonly Mutant[] = [
     breaks: "one scan counts as a snapshot although it read several peers",
     rewrites: [inFile("quiet-pages", "stores.length - 1, 0) <= 1", "stores.length - 1, 0) >= 0")],
     killer: byComparison("for five voters"),
+  },
+  {
+    name: "common-state-of-a-quorum",
+    rule: "L9",
+    breaks: "a list shows a state that only a quorum has passed through",
+    rewrites: [
+      inFile(
+        "subscribed-quorum",
+        "asked, all, runs, true",
+        "asked, all.filter((store) => (peers.roundTripMsOf(store) ?? 0) <= peers.quorumRoundTripMs(asked.quorum)), runs, true",
+      ),
+    ],
+    killer: byDistant("only a quorum has passed through"),
+  },
+  {
+    name: "common-state-before-call",
+    rule: "L9",
+    breaks: "a list shows a state that the stores had left before its call",
+    rewrites: [inFile("common-state", "isRecent: false", "isRecent: true")],
+    killer: byDistant("ended before the call"),
+  },
+  {
+    name: "view-stays-behind-common-state",
+    rule: "L9",
+    breaks: "a view lacks the writes that led the local store to the common state",
+    rewrites: [inFile("comparison", "search.localWrites.values()", "[]")],
+    killer: byDistant("ended before the call"),
+  },
+  {
+    name: "distant-list-waits-for-quiet",
+    rule: "L9",
+    breaks: "a list at a distant voter waits for a round trip without a write",
+    rewrites: [inFile("subscribed-quorum", "nearestMs >= distantMsMin", "false")],
+    killer: byDistant("a near pair"),
+  },
+  {
+    name: "saved-values-exceed-page",
+    rule: "L8",
+    breaks: "a page has all saved values of its range, and exceeds a frame",
+    rewrites: [inFile("view", " || bytes >= this.#owner.pageBytesMax", "")],
+    killer: byView("pages of a bounded size"),
+  },
+  {
+    name: "last-page-ends-list",
+    rule: "L10",
+    breaks: "a last page whose response is lost cannot be repeated",
+    rewrites: [inFile("open-lists", "{ finished: 60_000,", "{ finished: 0,")],
+    killer: byOpenList("repeats its last page"),
+  },
+  {
+    name: "slow-list-goes-first",
+    rule: "L10",
+    breaks: "a list that is being read is dropped before those that never asked for a second page",
+    rewrites: [inFile("open-lists", "if (idle.length < candidates.length) return;", "")],
+    killer: byOpenList("never asked for a second page"),
   },
   {
     name: "writes-never-pause",

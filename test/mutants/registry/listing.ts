@@ -19,6 +19,19 @@ export const listing: readonly Mutant[] = [
     killer: byTest("packages/replica/src/cache/ranges/range-cache.test.ts", "does not apply an outdated write"),
   },
   {
+    name: "atomic-read-waits-two-turns",
+    rule: "R39",
+    breaks: "an atomic read waits for one turn to read a busy key, and for another to run its transaction",
+    rewrites: [
+      {
+        file: "packages/replica/src/transactions/lock-free-reader.ts",
+        from: "isNeeded && keys.length > 1",
+        to: "false",
+      },
+    ],
+    killer: byTest("packages/simulator/src/run-seed.test.ts", "among five busy voters"),
+  },
+  {
     name: "list-of-one-store",
     rule: "R21",
     breaks: "a listing trusts the local store regardless of the other stores",

@@ -1,4 +1,5 @@
 import { backoffMs, sleep, waitForCallback } from "@quorate/primitives";
+import { storesIn } from "@quorate/membership/internal";
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { KeyRange } from "../api/listing.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
@@ -6,11 +7,11 @@ import { Wakeup } from "../watch/wakeup.ts";
 import type { KeyRanges } from "../list/key-ranges.ts";
 import { Comparison, type ComparisonOptions } from "./comparison.ts";
 import { PauseRequest, type PauseRequestOptions } from "./pause-request.ts";
-import { SubscribedQuorum, type SubscribedQuorumOptions, tripMsTo } from "./subscribed-quorum.ts";
+import { SubscribedQuorum, type SubscribedQuorumOptions, prefersAllVoters, tripMsTo } from "./subscribed-quorum.ts";
 import type { View } from "./view.ts";
 
 export interface ComparedRangeOptions
-  extends ComparisonOptions,
+  extends Omit<ComparisonOptions, "peers">,
     SubscribedQuorumOptions,
     PauseRequestOptions,
     Pick<Dependencies, "onFatal"> {
@@ -50,6 +51,12 @@ const failedPausesMax = 2;
 /** The round trips for which a comparison is kept for the next list, and a better quorum is awaited. */
 const lingerTrips = 4;
 
+/** A comparison of distant voters takes longer to start again, and is kept for longer. */
+const distantLingerMs = 10_000;
+
+/** A comparison of the nearest quorum that has run for this many times its patience gives way to one of all voters. */
+const retryAllFactor = 8;
+
 /** Serves the lists of one selection: restarts their comparison when it ends, and pauses the writes if they must. */
 export class ComparedRange {
   readonly selection: Selection;
@@ -60,6 +67,7 @@ export class ComparedRange {
   #unfit: readonly StoreId[] = [];
   #scannedAtMs: number | undefined;
   #keptUntilMs = 0;
+  #lingersUntilMs = 0;
   #restarts = 0;
   #failedPauses = 0;
   /** When the work for the next view began, and when an earlier comparison last advanced it. */
@@ -91,6 +99,11 @@ export class ComparedRange {
     return advancedAtMs >= sinceMs || this.#options.clock.now() - advancedAtMs < advancedAtMs - this.#startedAtMs;
   }
 
+  /** Whether it is kept only in case another list follows. */
+  get isLingering(): boolean {
+    return this.#waiters.size === 0 && this.#lingersUntilMs > this.#keptUntilMs;
+  }
+
   /** Whether a single scan is unlikely to succeed now (L5). */
   get isBusy(): boolean {
     const comparison = this.#comparison;
@@ -113,7 +126,9 @@ export class ComparedRange {
       return () => {
         cancel();
         this.#waiters.delete(waiter);
-        this.keepFor(lingerTrips * (this.#comparison?.quorum.tripMs ?? 0));
+        const quorum = this.#comparison?.quorum;
+        this.#lingersUntilMs =
+          clock.now() + (quorum?.isComplete === true ? distantLingerMs : lingerTrips * (quorum?.tripMs ?? 0));
       };
     });
   }
@@ -125,6 +140,10 @@ export class ComparedRange {
 
   onAccepted(store: StoreId, key: string, ballot: Ballot, value?: Uint8Array): void {
     this.#comparison?.onAccepted(store, key, ballot, value);
+  }
+
+  onReportedUpTo(store: StoreId, batch: number): void {
+    this.#comparison?.onReportedUpTo(store, batch);
   }
 
   /** Called when a store has acknowledged a request, or a notification was missed. */
@@ -140,7 +159,11 @@ export class ComparedRange {
   }
 
   readonly #isWanted = (): boolean =>
-    !this.#isStopped && (this.#waiters.size > 0 || this.#options.clock.now() < this.#keptUntilMs);
+    !this.#isStopped && (this.#waiters.size > 0 || this.#options.clock.now() < this.#endMs);
+
+  get #endMs(): number {
+    return Math.max(this.#keptUntilMs, this.#lingersUntilMs);
+  }
 
   /** Compares until no list needs it, and then calls `onEnd` at once. The subscription must already cover the keys. */
   async run(onEnd: () => void): Promise<void> {
@@ -164,9 +187,10 @@ export class ComparedRange {
     const comparison = new Comparison(this.#options, quorum, compared, owner);
     this.#comparison = comparison;
     try {
+      const early = [...this.#waiters];
       await comparison.scan(reverse ? Infinity : wanted, this.#isWanted);
       this.#scannedAtMs = this.#options.clock.now();
-      await this.#serve(comparison, this.#scannedAtMs);
+      await this.#serve(comparison, this.#scannedAtMs, early);
     } finally {
       comparison.end();
       if (this.#restarts++ <= restartsMax) this.#advancedAtMs = Math.max(this.#advancedAtMs, comparison.advancedAtMs);
@@ -191,9 +215,12 @@ export class ComparedRange {
       const quorum = SubscribedQuorum.choose(this.#options, number, isFit);
       const { members } = currentConfiguration.dataQuorumContext();
       if (quorum !== undefined) {
-        untilMs = Math.min(untilMs, clock.now() + lingerTrips * tripMsTo(this.#options, quorum.stores));
+        const awaitsAll = prefersAllVoters(this.#options, isFit);
+        const waitMs = awaitsAll ? tripMsTo(this.#options, storesIn(members)) : lingerTrips * quorum.tripMs;
+        untilMs = Math.min(untilMs, clock.now() + waitMs);
         const runs = streams.runs(number);
-        const mayImprove = !quorum.stores.every(isFit) && members.some(({ store }) => !runs.has(store) && isFit(store));
+        const isMissing = members.some(({ store }) => !runs.has(store) && isFit(store));
+        const mayImprove = isMissing && (awaitsAll || !quorum.stores.every(isFit));
         if (!mayImprove || clock.now() >= untilMs) return quorum;
       }
       await this.#wakeup.wait(quorum === undefined ? roundMs : untilMs - clock.now());
@@ -201,35 +228,40 @@ export class ComparedRange {
     return undefined;
   }
 
-  /** Confirms a view for the waiting lists whenever all keys are settled. */
-  async #serve(comparison: Comparison, scannedAtMs: number): Promise<void> {
-    const { clock, self } = this.#options;
+  /** Finds views for the waiting lists. `early` are those that were waiting when the scan began. */
+  async #serve(comparison: Comparison, scannedAtMs: number, early: readonly Waiter[]): Promise<void> {
+    const { clock, isFit } = this.#options;
     const { quorum, keys } = comparison;
     const onFailure = (): void => {
       const isPatient = clock.now() - scannedAtMs < comparison.patienceMs;
-      if (++this.#failedPauses % failedPausesMax === 0 && !isPatient)
-        comparison.end(quorum.stores.filter((store) => store !== self));
+      if (++this.#failedPauses % failedPausesMax === 0 && !isPatient) comparison.endWithPeers();
     };
     const pause = new PauseRequest(this.#options, comparison, { failures: () => this.#failedPauses, onFailure });
-    const updatePause = (): void => {
+    const updatePause = (needsGap = false): void => {
       const [oldest] = this.#waiters;
-      pause.update(oldest && Math.max(oldest.sinceMs, scannedAtMs));
+      pause.update(oldest && Math.max(oldest.sinceMs, scannedAtMs), needsGap);
     };
+    let followsScan = quorum.isComplete && early.some((waiter) => this.#waiters.has(waiter));
     while (comparison.isRunning && this.#isWanted()) {
-      if (this.#waiters.size === 0 || !comparison.isSettled) {
+      if (this.#waiters.size === 0 || !(quorum.isComplete || comparison.isSettled)) {
         updatePause();
-        await this.#wakeup.wait(this.#waiters.size > 0 ? quorum.tripMs : this.#keptUntilMs - clock.now());
+        await this.#wakeup.wait(this.#waiters.size > 0 ? quorum.tripMs : this.#endMs - clock.now());
         continue;
       }
       // A list that arrives from now on may follow a write that this view lacks (L4).
-      const served = [...this.#waiters];
-      const view = await comparison.confirmView(updatePause);
+      const served = followsScan ? early : [...this.#waiters];
+      const view = await (quorum.isComplete
+        ? comparison.findCommonView(followsScan, updatePause)
+        : comparison.confirmView(updatePause));
+      followsScan = false;
       if (view === undefined) continue;
       pause.end();
       [this.#startedAtMs, this.#restarts, this.#failedPauses] = [clock.now(), 0, 0];
       const isPartial = keys !== this.selection.keys;
       for (const waiter of served) if (this.#waiters.has(waiter)) waiter.resolve({ view: view.retain(), isPartial });
       view.release();
+      const mayChange = !quorum.isComplete && clock.now() - scannedAtMs > retryAllFactor * comparison.patienceMs;
+      if (mayChange && prefersAllVoters(this.#options, isFit)) comparison.end();
     }
     pause.end();
   }

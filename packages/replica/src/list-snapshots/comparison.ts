@@ -1,4 +1,5 @@
 import type { Ballot, StoreId } from "@quorate/synod";
+import type { KeyRange } from "../api/listing.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import { isTombstone } from "../encoding/envelope.ts";
 import { compareKeys, keyAfter } from "../encoding/keys.ts";
@@ -7,6 +8,7 @@ import type { Wakeup } from "../watch/wakeup.ts";
 import type { KeyRanges } from "../list/key-ranges.ts";
 import type { Lister } from "../list/lister.ts";
 import type { ScannedKey } from "../list/pass.ts";
+import { CommonState } from "./common-state.ts";
 import type { MemoryShare } from "./memory.ts";
 import { StalledKeys, type StalledKeysOptions, type StalledKeysOwner } from "./stalled-keys.ts";
 import type { SubscribedQuorum, SubscribedQuorumOptions } from "./subscribed-quorum.ts";
@@ -15,9 +17,10 @@ import type { View } from "./view.ts";
 import type { Views } from "./views.ts";
 
 export interface ComparisonOptions extends StalledKeysOptions, Pick<SubscribedQuorumOptions, "streams"> {
-  readonly host: Pick<Dependencies["host"], "cachedRegisterOf">;
+  readonly host: Pick<Dependencies["host"], "cachedRegisterOf" | "seenBatchesOf">;
+  readonly peers: Pick<Dependencies["peers"], "processOf">;
   readonly lister: Pick<Lister, "scanOrSkip">;
-  readonly views: Pick<Views, "open">;
+  readonly views: Pick<Views, "open" | "advance">;
   readonly memory: MemoryShare;
   /** Runs the scan of one page in its turn, because each holds the page's values. */
   readonly inTurn: <Result>(scan: () => Promise<Result>) => Promise<Result>;
@@ -41,9 +44,12 @@ const pageEntriesMax = 1_000;
 /** The scan waits while more of the keys that it found are unsettled. */
 const scannedMax = 1_000;
 
+/** A search for a common state starts again after this many round trips, because a repeated report can block it. */
+const searchTrips = 4;
+
 /**
  * Compares some keys among the stores of one quorum, and finds the points in time at which all hold the same registers
- * (L1 to L4). It ends for good if it misses a notification or a store fails.
+ * (L1 to L4, L9). It ends for good if it misses a notification or a store fails.
  */
 export class Comparison {
   readonly quorum: SubscribedQuorum;
@@ -64,6 +70,7 @@ export class Comparison {
   /** The lowest key that may be live. A queue can have far more tombstones before it than keys after it. */
   #firstUsed: string | undefined;
   #attempt: Attempt | undefined;
+  #search: CommonState | undefined;
   /** The time that the scan has taken so far. */
   #scanMs = 0;
   #isEnded = false;
@@ -81,7 +88,7 @@ export class Comparison {
       isAwaited,
       patienceMs: () => this.patienceMs,
       unsettled: this.#unsettled,
-      onHeld: (store, key, ballot, value) => this.#record(store, key, ballot, value),
+      onHeld: (stores, key, ballot, value) => this.#record(stores, key, ballot, value),
       onAttempted: (entry) => {
         if (entry.isScanned && this.#unsettled.get(entry.key) !== entry) this.advancedAtMs = options.clock.now();
         wakeup.wake();
@@ -114,7 +121,13 @@ export class Comparison {
     this.unfit = unfit;
     this.#stalled.stop();
     for (const entry of this.#unsettled.values()) this.#unsettled.forget(entry);
+    this.#endSearch();
     this.#wakeup.wake();
+  }
+
+  /** Ends the comparison, so that the next one has the nearest quorum, or other peers than these. */
+  endWithPeers(): void {
+    this.end(this.quorum.stores.filter((store) => store !== this.#options.self));
   }
 
   /** A store has durably accepted a ballot. The local store also supplies the value. */
@@ -126,18 +139,30 @@ export class Comparison {
       attempt.isSpoiled = true;
       this.#wakeup.wake();
     }
-    this.#record(store, key, ballot, value);
-    if (this.#options.memory.free < 0) this.end();
+    this.#record([store], key, ballot, value);
+    this.#search?.add(store, { key, ballot, value });
+    const { memory } = this.#options;
+    if (this.#search !== undefined && memory.free < memory.bytesMax / 4) this.endWithPeers();
+    else if (memory.free < 0) this.end();
   }
 
-  #record(store: StoreId, key: string, ballot: Ballot, value: Uint8Array | undefined): void {
+  /** A store has reported all its accepts up to this batch, and no others. */
+  onReportedUpTo(store: StoreId, batch: number): void {
+    const search = this.#search;
+    if (search === undefined) return;
+    const { isRecent } = search;
+    search.endStep(store, batch);
+    if (search.isFound || search.isRecent !== isRecent) this.#wakeup.wake();
+  }
+
+  #record(stores: readonly StoreId[], key: string, ballot: Ballot, value: Uint8Array | undefined): void {
     if (this.#isEnded || !this.keys.has(key)) return;
     const { self, clock } = this.#options;
     this.#markUsed(key);
     // The local store does not count for a locked value, so the key stays unsettled until it is unlocked (L3).
-    const holders = store === self && hasLock(value) ? [] : [store];
+    const holders = stores.includes(self) && hasLock(value) ? stores.filter((store) => store !== self) : stores;
     this.#unsettled.report(key, ballot, holders, clock.now());
-    if (store !== self) this.#recordCached(key);
+    if (!stores.includes(self)) this.#recordCached(key);
     if (this.isSettled) this.#wakeup.wake();
     else this.#stalled.watch();
   }
@@ -146,7 +171,7 @@ export class Comparison {
   #recordCached(key: string): void {
     const { self, host } = this.#options;
     const local = this.#unsettled.get(key)?.holders.includes(self) === false ? host.cachedRegisterOf(key) : undefined;
-    if (local?.value !== undefined) this.#record(self, key, local.accepted, local.value);
+    if (local?.value !== undefined) this.#record([self], key, local.accepted, local.value);
   }
 
   #markUsed(key: string): void {
@@ -155,6 +180,11 @@ export class Comparison {
 
   /** Scans the keys, or only as far as the first `wanted` that may be live. Stops early if `isWanted` returns false. */
   async scan(wanted: number, isWanted: () => boolean): Promise<void> {
+    await this.#scan(wanted, isWanted);
+    this.#unsettled.setAwaitsPage(false);
+  }
+
+  async #scan(wanted: number, isWanted: () => boolean): Promise<void> {
     const { memory, clock } = this.#options;
     const startedAtMs = clock.now();
     let missing = wanted;
@@ -164,6 +194,7 @@ export class Comparison {
         await this.#wakeup.wait(this.quorum.silenceMs);
         continue;
       }
+      this.#unsettled.setAwaitsPage(true);
       const page = await this.#scanPage(
         from,
         Math.max(pageEntriesMin, Math.min(pageEntriesMax, missing + this.compared)),
@@ -187,9 +218,9 @@ export class Comparison {
 
   /** Resolves with undefined, and ends the comparison, unless every store of the quorum supplies its page. */
   async #scanPage(from: string, entriesMax: number): Promise<Awaited<ReturnType<Lister["scanOrSkip"]>> | undefined> {
-    const { lister, clock, self, inTurn, ignoreOperationError } = this.#options;
+    const { lister, clock, inTurn, ignoreOperationError } = this.#options;
     const { stores } = this.quorum;
-    const request = { entriesMax, maySkip: true, among: (store: StoreId) => stores.includes(store) };
+    const request = { entriesMax, maySkip: true, needsAll: true, among: (store: StoreId) => stores.includes(store) };
     const scan = () => lister.scanOrSkip({ ...this.keys.cover, from }, request, clock.now() + this.quorum.silenceMs);
     for (
       let attempts = Math.ceil(this.patienceMs / this.quorum.silenceMs);
@@ -199,18 +230,20 @@ export class Comparison {
       const page = await inTurn(scan).catch(ignoreOperationError);
       if (page?.stores.length === stores.length && this.isRunning) return page;
     }
-    this.end(this.isRunning ? stores.filter((store) => store !== self) : []);
+    if (this.isRunning) this.endWithPeers();
+    else this.end();
     return undefined;
   }
 
   /** Returns whether the key may be live. */
-  #recordScanned({ key, ballot, value, holders = this.quorum.stores }: ScannedKey): boolean {
+  #recordScanned({ key, ballot, value, chosenBy, holders = chosenBy ?? this.quorum.stores }: ScannedKey): boolean {
     const { self, clock } = this.#options;
     this.compared++;
     const mayBeLive = value === undefined || !isTombstone(value);
     if (mayBeLive) this.#markUsed(key);
     if (value !== undefined && !hasLock(value)) {
-      if (!this.isSettled) this.#unsettled.report(key, ballot, holders, clock.now());
+      if (chosenBy !== undefined || !this.isSettled) this.#unsettled.report(key, ballot, holders, clock.now(), true);
+      if (chosenBy !== undefined) this.#stalled.watch();
       return mayBeLive;
     }
     // Without its value, the local store does not count, because that value may be locked (L3).
@@ -233,9 +266,7 @@ export class Comparison {
   async confirmView(onTick: () => void): Promise<View | undefined> {
     const { views, streams, clock } = this.#options;
     const { quorum } = this;
-    const view = views.open(
-      this.keys.within(this.#firstUsed === undefined ? noKeys : { from: this.#firstUsed, end: undefined }),
-    );
+    const view = views.open(this.keys.within(this.#used));
     const attempt: Attempt = { number: streams.requestAcknowledgement(), isSpoiled: false };
     const untilMs = clock.now() + this.patienceMs;
     const findSilent = () => quorum.stores.filter((store) => !quorum.hasAcknowledged(store, attempt.number));
@@ -250,6 +281,55 @@ export class Comparison {
     view.release();
     return undefined;
   }
-}
 
-const noKeys = { from: "", end: "" };
+  /**
+   * Resolves with a view of a state that all voters pass through after this call (L9), or with `followsScan`, after the
+   * start of the scan that has just ended. `onTick` is called several times per round trip.
+   */
+  async findCommonView(followsScan: boolean, onTick: (needsGap: boolean) => void): Promise<View | undefined> {
+    const { self, views, streams, clock, memory } = this.#options;
+    const { quorum } = this;
+    const [view, number, startedAtMs] = [views.open(this.keys), streams.requestAcknowledgement(), clock.now()];
+    // The view has the batch that the local store is writing, which only an acknowledgement is sure to cover.
+    const peers = followsScan ? quorum.stores.filter((store) => store !== self) : [];
+    const scanned = new Map(peers.map((store) => [store, this.#lastBatchOf(store)]));
+    const isRecent = (store: StoreId, batch: number): boolean =>
+      quorum.hasAcknowledged(store, number) || batch > (scanned.get(store) ?? Infinity);
+    const options = { self, stores: quorum.stores, memory, isRecent, isTrusted: quorum.isTrusted.bind(quorum) };
+    const search = (this.#search = new CommonState(options, this.#unsettled.values()));
+    while (this.isRunning && !search.isFound) {
+      const waitedMs = clock.now() - startedAtMs;
+      if (search.isRecent && (this.isSettled || waitedMs >= searchTrips * quorum.tripMs)) break;
+      if (!search.isRecent && waitedMs >= this.patienceMs)
+        this.end(quorum.stores.filter((store) => !quorum.hasAcknowledged(store, number)));
+      else await this.#wakeup.wait(quorum.tripMs / 4);
+      onTick(search.needsGap);
+    }
+    if (this.isRunning && search.isFound && !views.advance(view, search.localWrites.values())) this.endWithPeers();
+    const isFound = this.isRunning && search.isFound;
+    this.#endSearch();
+    view.narrow(this.#used);
+    if (!isFound) view.release();
+    return isFound ? view : undefined;
+  }
+
+  #endSearch(): void {
+    this.#search?.close();
+    this.#search = undefined;
+  }
+
+  /**
+   * Returns the last batch that a peer has called durable, or Infinity if that is unknown (R19). Its answers so far may
+   * also show the batch that it was writing, but no later one.
+   */
+  #lastBatchOf(store: StoreId): number {
+    const { host, peers } = this.#options;
+    const sightings = host.seenBatchesOf(store);
+    const isKnown = sightings.some(({ process, durable }) => process === peers.processOf(store) && durable > 0);
+    return isKnown ? Math.max(...sightings.map(({ durable }) => durable)) : Infinity;
+  }
+
+  get #used(): KeyRange {
+    return this.#firstUsed === undefined ? { from: "", end: "" } : { from: this.#firstUsed, end: undefined };
+  }
+}

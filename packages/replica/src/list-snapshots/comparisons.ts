@@ -29,6 +29,9 @@ export class Comparisons {
       onAcceptReported: (store, key, ballot) => {
         if (store !== options.self) this.onAccepted(store, key, ballot);
       },
+      onReportedUpTo: (store, batch) => {
+        for (const range of this.#running.values()) range.onReportedUpTo(store, batch);
+      },
       onChange: () => {
         for (const range of this.#running.values()) range.wake();
       },
@@ -45,7 +48,8 @@ export class Comparisons {
 
   /** Returns the comparison of a selection. A new one ends unless a list waits for it in the same tick. */
   join(selection: Selection): ComparedRange {
-    return this.#running.getOrInsertComputed(nameOf(selection), (name) => this.#start(name, selection));
+    const name = nameOf(selection);
+    return this.#running.get(name) ?? this.#start(name, selection);
   }
 
   /** A store has durably accepted a ballot. The local store also supplies the value. */
@@ -62,23 +66,38 @@ export class Comparisons {
   #start(name: string, selection: Selection): ComparedRange {
     const { memory, onFatal } = this.#options;
     const { cover } = selection.keys;
-    const bytes = memory.chargeFor(comparisonBytes + 2 * name.length + selection.keys.bytes);
+    const bytes = this.#bytesOf(name, selection);
     // The other half is for the unsettled keys.
-    if (memory.free - bytes < memory.bytesMax / 2) throw tooManyListsError();
+    const isFull = (): boolean => memory.free - bytes < memory.bytesMax / 2;
+    for (const other of this.#running.values()) {
+      if (!isFull()) break;
+      if (other.isLingering) this.#remove(other);
+    }
+    if (isFull()) throw tooManyListsError();
     const range = new ComparedRange(this.#options, selection);
     memory.bytes += bytes;
+    this.#running.set(name, range);
     this.#index.add(cover, range);
-    this.#streams.subscribe(this.#covers().reduce(coveringRangeOf, cover));
-    const onEnd = (): void => {
-      memory.bytes -= bytes;
-      this.#running.delete(name);
-      this.#index.remove(cover, range);
-      this.#streams.narrow(this.#running.size === 0 ? undefined : this.#covers().reduce(coveringRangeOf));
-    };
+    this.#streams.subscribe(this.#covers().reduce(coveringRangeOf));
     Promise.resolve()
-      .then(() => range.run(onEnd))
+      .then(() => range.run(() => this.#remove(range)))
       .catch(onFatal);
     return range;
+  }
+
+  #remove(range: ComparedRange): void {
+    const { selection } = range;
+    const name = nameOf(selection);
+    if (this.#running.get(name) !== range) return;
+    range.stop();
+    this.#options.memory.bytes -= this.#bytesOf(name, selection);
+    this.#running.delete(name);
+    this.#index.remove(selection.keys.cover, range);
+    this.#streams.narrow(this.#running.size === 0 ? undefined : this.#covers().reduce(coveringRangeOf));
+  }
+
+  #bytesOf(name: string, { keys }: Selection): number {
+    return this.#options.memory.chargeFor(comparisonBytes + 2 * name.length + keys.bytes);
   }
 
   #covers() {

@@ -20,26 +20,33 @@ interface OpenList {
   /** The range that the list was started with. */
   readonly range: KeyRange;
   readonly bytes: number;
-  readonly sinceMs: number;
   usedAtMs: number;
   expiresAtMs: number;
-  isFinished: boolean;
+  /** Whether only its first page has been read, a later one, or its last. */
+  stage: "started" | "continued" | "finished";
 }
 
-/** A list that has not been read for `idleMsMin` is dropped when its space is needed, and after `idleMsMax` anyway. */
-const idleMsMin = 10_000;
-const idleMsMax = 15 * 60_000;
+/** A list that has not been read for this long may be dropped when its space is needed. */
+const idleMsMin = { finished: 0, started: 10_000, continued: 60_000 };
+
+/** After this long it is dropped anyway. */
+const idleMsMax = { finished: 60_000, started: 15 * 60_000, continued: 15 * 60_000 };
+
+/** Each view costs every write to its keys some time, and not every client releases its lists. */
+const finishedMax = 256;
+
 const checkMs = 5_000;
 
 /** The heap of a list and its view, without their bounds and saved values. */
 const listBytes = 1_000;
 
-/** The lists whose clients have more pages to fetch. No client says that it has stopped reading. */
+/** The lists whose clients have more pages to fetch, or may fetch the last one again (L10). */
 export class OpenLists {
   readonly #options: OpenListsOptions;
   readonly #memory: MemoryShare;
   /** The least recently used first. */
   readonly #lists = new Map<string, OpenList>();
+  readonly #finished = new Set<OpenList>();
   readonly #timer: Timer;
 
   constructor(options: OpenListsOptions) {
@@ -60,15 +67,16 @@ export class OpenLists {
   add(view: View, range: KeyRange): string {
     const { clock, random, views } = this.#options;
     const bytes = this.#memory.chargeFor(listBytes + 2 * view.keys.bytes);
-    for (const list of this.#lists.values()) {
-      if (bytes <= this.#memory.free) break;
-      if (this.#isIdle(list)) this.#drop(list);
-    }
-    if (!views.canKeep(view)) this.#dropIdleSnapshot();
+    if (bytes > this.#memory.free)
+      this.#makeSpace(
+        [...this.#lists.values()].map((list) => [list]),
+        () => bytes <= this.#memory.free,
+      );
+    if (!views.canKeep(view)) this.#makeSpace(this.#groupBySnapshot(), () => views.canKeep(view));
     if (view.generation.isLost || !views.canKeep(view) || bytes > this.#memory.free) throw tooManyListsError();
     const [id, nowMs] = [newId(random), clock.now()];
-    const times = { sinceMs: nowMs, usedAtMs: nowMs, expiresAtMs: nowMs + idleMsMax };
-    this.#lists.set(id, { id, view: view.retain(), range, bytes, ...times, isFinished: false });
+    const times = { usedAtMs: nowMs, expiresAtMs: nowMs + idleMsMax.started };
+    this.#lists.set(id, { id, view: view.retain(), range, bytes, ...times, stage: "started" });
     this.#memory.bytes += bytes;
     this.#timer.fireBy(nowMs + checkMs);
     return id;
@@ -80,23 +88,28 @@ export class OpenLists {
     if (list === undefined || list.view.generation.isLost) throw snapshotLostError();
     if (!containsRange(list.range, range)) throw snapshotLostError("it was started with other keys");
     list.usedAtMs = this.#options.clock.now();
-    if (!list.isFinished) list.expiresAtMs = list.usedAtMs + idleMsMax;
+    if (list.stage === "started") list.stage = "continued";
+    list.expiresAtMs = list.usedAtMs + idleMsMax[list.stage];
     this.#lists.delete(id);
     this.#lists.set(id, list);
     return list.view;
   }
 
-  /**
-   * Ends a list. Its last page may be lost and requested again, so it is kept for as long as it has lasted, which at
-   * most doubles its cost.
-   */
+  /** Called when the last page has been read. Its response may be lost, so the list is kept for a while. */
   finish(id: string): void {
     const list = this.#lists.get(id);
-    if (list === undefined || list.isFinished) return;
-    const nowMs = this.#options.clock.now();
-    list.isFinished = true;
-    list.expiresAtMs = nowMs + Math.min(idleMsMin, nowMs - list.sinceMs);
-    this.#timer.fireBy(list.expiresAtMs);
+    if (list === undefined || list.stage === "finished") return;
+    list.stage = "finished";
+    list.expiresAtMs = this.#options.clock.now() + idleMsMax.finished;
+    this.#finished.add(list);
+    const [oldest = list] = this.#finished;
+    if (this.#finished.size > finishedMax) this.#drop(oldest);
+  }
+
+  /** Drops a list whose client needs no page any more. */
+  release(id: string): void {
+    const list = this.#lists.get(id);
+    if (list !== undefined) this.#drop(list);
   }
 
   stop(): void {
@@ -104,18 +117,27 @@ export class OpenLists {
     for (const list of this.#lists.values()) this.#drop(list);
   }
 
-  #isIdle({ isFinished, usedAtMs }: OpenList): boolean {
-    return isFinished || this.#options.clock.now() - usedAtMs >= idleMsMin;
+  /**
+   * Drops groups whose lists are all idle, the least recently used first. A list that has been continued probably has a
+   * slow reader, so it stays for as long as any group has none.
+   */
+  #makeSpace(groups: readonly (readonly OpenList[])[], isEnough: () => boolean): void {
+    const nowMs = this.#options.clock.now();
+    const usedAtMs = (lists: readonly OpenList[]) => (lists.at(-1) as OpenList).usedAtMs;
+    const { others = [], continued = [] } = Object.groupBy(
+      groups.toSorted((a, b) => usedAtMs(a) - usedAtMs(b)),
+      (lists) => (lists.some(({ stage }) => stage === "continued") ? "continued" : "others"),
+    );
+    for (const candidates of [others, continued]) {
+      const idle = candidates.filter((lists) => lists.every((list) => nowMs - list.usedAtMs >= idleMsMin[list.stage]));
+      for (const lists of idle) if (!isEnough()) for (const list of lists) this.#drop(list);
+      if (idle.length < candidates.length) return;
+    }
   }
 
-  /** Drops the least recently used group of lists that share a snapshot of the store, if all of them are idle. */
-  #dropIdleSnapshot(): void {
+  #groupBySnapshot(): OpenList[][] {
     const groups = Map.groupBy(this.#lists.values(), ({ view }) => view.generation);
-    const idle = [...groups].filter(
-      ([{ snapshot, isLost }, lists]) => snapshot !== undefined && !isLost && lists.every((list) => this.#isIdle(list)),
-    );
-    const usedAtMs = ([, lists]: (typeof idle)[number]) => (lists.at(-1) as OpenList).usedAtMs;
-    for (const list of idle.toSorted((a, b) => usedAtMs(a) - usedAtMs(b))[0]?.[1] ?? []) this.#drop(list);
+    return [...groups].flatMap(([{ snapshot, isLost }, lists]) => (snapshot === undefined || isLost ? [] : [lists]));
   }
 
   #dropExpired(): void {
@@ -130,7 +152,9 @@ export class OpenLists {
     if (this.size > 0) this.#timer.fireBy(nextMs);
   }
 
-  #drop({ id, view, bytes }: OpenList): void {
+  #drop(list: OpenList): void {
+    const { id, view, bytes } = list;
+    this.#finished.delete(list);
     this.#lists.delete(id);
     this.#memory.bytes -= bytes;
     view.release();

@@ -25,6 +25,12 @@ const ttl = { trips: 4, msMin: 30 };
 /** The limit of a pause, in round trips to the farthest voter. It doubles after each failure. */
 const limit = { trips: 16, msMin: 250, doublingsMax: 2 };
 
+/**
+ * A search for a common state needs only a gap between the writes (L9). Such a pause lasts this many round trips and is
+ * not renewed, so it costs a writer one write at most, and waits for only this share of a rest.
+ */
+const gap = { trips: 1, restShare: 1 / 3 };
+
 /** Decides when the writes to a comparison's keys pause, and for how long (L6, L7). */
 export class PauseRequest {
   readonly #options: PauseRequestOptions;
@@ -33,6 +39,7 @@ export class PauseRequest {
   #running: { readonly id: number; readonly untilMs: number; renewAtMs: number } | undefined;
   /** The end of the rests that were in force when the pause became due. Later ones could postpone it forever. */
   #notBeforeMs: number | undefined;
+  #gapEndMs: number | undefined;
 
   constructor(
     options: PauseRequestOptions,
@@ -44,8 +51,8 @@ export class PauseRequest {
     this.#failures = failures;
   }
 
-  /** Call it about once per round trip. `waitingSinceMs` is undefined if no request waits for a view. */
-  update(waitingSinceMs: number | undefined): void {
+  /** Call it about once per round trip. `waitingSinceMs` is undefined if no request waits for a view, and `needsGap` is true if the writes have left no common state so far. */
+  update(waitingSinceMs: number | undefined, needsGap: boolean): void {
     const { clock, pauses } = this.#options;
     const { quorum, keys } = this.#comparison;
     const [nowMs, { tripMs }] = [clock.now(), quorum];
@@ -53,7 +60,12 @@ export class PauseRequest {
     // After a lost message, or beside a dead store, a key stays unsettled until the round timeout, however quiet it is.
     if (waitingSinceMs === undefined || this.#comparison.isStuckFor(ttlMs)) return this.end();
     if (this.#running === undefined) {
-      if (nowMs < waitingSinceMs + dueTrips * tripMs) return;
+      if (needsGap && this.#gapEndMs === undefined && nowMs >= pauses.restEndOf(keys.cover, gap.restShare)) {
+        this.#notBeforeMs ??= pauses.restEndOf(keys.cover);
+        this.#gapEndMs = nowMs + gap.trips * tripMs;
+        this.#announce(pauses.nextId(), Math.ceil(gap.trips * tripMs));
+      }
+      if (nowMs < Math.max(waitingSinceMs + dueTrips * tripMs, this.#gapEndMs ?? -Infinity)) return;
       this.#notBeforeMs ??= pauses.restEndOf(keys.cover);
       if (nowMs < this.#notBeforeMs) return;
       this.#running = { id: pauses.nextId(), untilMs: nowMs + this.#limitMs(), renewAtMs: nowMs };
@@ -69,7 +81,7 @@ export class PauseRequest {
 
   end(): void {
     if (this.#running !== undefined) this.#announce(this.#running.id, 0);
-    [this.#running, this.#notBeforeMs] = [undefined, undefined];
+    [this.#running, this.#notBeforeMs, this.#gapEndMs] = [undefined, undefined, undefined];
   }
 
   #limitMs(): number {

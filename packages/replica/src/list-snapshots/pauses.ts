@@ -82,11 +82,11 @@ export class Pauses {
     });
   }
 
-  /** Returns when the rests that overlap a range will have ended. */
-  restEndOf(range: KeyRange): number {
+  /** Returns when the rests that overlap a range will have ended, or will have lasted for this share of their time. */
+  restEndOf(range: KeyRange, share = 1): number {
     const nowMs = this.#options.clock.now();
     const resting = this.#pauses.values().filter((pause) => pause.untilMs <= nowMs && overlaps(pause.range, range));
-    return Math.max(nowMs, ...resting.map(restEndOf));
+    return Math.max(nowMs, ...resting.map((pause) => restEndOf(pause, share)));
   }
 
   nextId(): number {
@@ -149,6 +149,6 @@ export class Pauses {
   }
 }
 
-function restEndOf({ sinceMs, untilMs }: Pause): number {
-  return untilMs + restFactor * (untilMs - sinceMs);
+function restEndOf({ sinceMs, untilMs }: Pause, share = 1): number {
+  return untilMs + share * restFactor * (untilMs - sinceMs);
 }

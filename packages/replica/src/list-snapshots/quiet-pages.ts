@@ -19,6 +19,8 @@ interface Pass {
   readonly scans: Scan[];
   /** The first key, in the order of the list, that was written, locked or disputed. */
   firstDoubt: string | undefined;
+  /** Set if the page must cover all keys, so that the first doubt ends the pass without waiting for its scan. */
+  readonly abandon: (() => void) | undefined;
 }
 
 /** A page that needs more scans of keys than this is left to a comparison. */
@@ -51,12 +53,12 @@ export class QuietPages {
     if (this.isListing) for (const pass of this.#passes.valuesFor(key)) doubt(pass, key);
   }
 
-  /** Resolves with a page that existed at a single point in time, provided that `isEnough` accepts it. */
-  async list(query: PageQuery, isEnough: (page: Listing) => boolean, deadline: number): Promise<Listing | undefined> {
+  /** Resolves with a page that existed at a single point in time, provided that it has all keys, or `limit` entries. */
+  async list(query: PageQuery, limit: number, deadline: number): Promise<Listing | undefined> {
     for (let passes = 0; passes < 2; passes++) {
       const number = ++this.#begun;
-      const passed = await this.#pass(query, deadline);
-      if (passed === undefined || !isEnough(passed.page)) return undefined;
+      const passed = await this.#pass(query, limit, deadline);
+      if (passed === undefined || !isLast(passed.page, limit)) return undefined;
       const { page, scans } = passed;
       // The local store was unchanged throughout, so it agreed with its peer at the time of that one read.
       if (scans.reduce((reads, { stores }) => reads + stores.length - 1, 0) <= 1) return page;
@@ -70,15 +72,25 @@ export class QuietPages {
   }
 
   /** Lists the page. Resolves with undefined unless the stores agree on it, and the local one has not changed it. */
-  async #pass(query: PageQuery, deadline: number): Promise<{ page: Listing; scans: readonly Scan[] } | undefined> {
+  async #pass(
+    query: PageQuery,
+    limit: number,
+    deadline: number,
+  ): Promise<{ page: Listing; scans: readonly Scan[] } | undefined> {
     const { lister, currentConfiguration } = this.#options;
     const { keys, reverse = false } = query;
-    const pass: Pass = { keys, reverse, scans: [], firstDoubt: undefined };
+    const abandoned = Promise.withResolvers<undefined>();
+    const abandon = limit < Infinity ? undefined : () => abandoned.resolve(undefined);
+    const pass: Pass = { keys, reverse, scans: [], firstDoubt: undefined, abandon };
     const asked = currentConfiguration.dataQuorumContext();
     this.#passes.add(keys.cover, pass);
     this.#running++;
     try {
-      const page = await lister.listFrom(this.#sourceOf(pass, deadline), query, deadline);
+      const page = await Promise.race([
+        lister.listFrom(this.#sourceOf(pass, deadline), query, deadline),
+        abandoned.promise,
+      ]);
+      if (page === undefined) return undefined;
       const isDoubtful = pass.firstDoubt !== undefined && isCovered(pass.firstDoubt, page, reverse);
       return isDoubtful || currentConfiguration.dataQuorumContext() !== asked ? undefined : { page, scans: pass.scans };
     } catch (error) {
@@ -95,7 +107,8 @@ export class QuietPages {
     const { self, lister } = this.#options;
     const record = (scan: Scan): void => {
       const isLong = pass.scans.filter(({ skippedSum }) => skippedSum === undefined).length >= scansMax;
-      if (isLong || !scan.stores.includes(self)) throw new PassAbandoned();
+      const isAbandoned = pass.abandon !== undefined && pass.firstDoubt !== undefined;
+      if (isLong || isAbandoned || !scan.stores.includes(self)) throw new PassAbandoned();
       pass.scans.push(scan);
     };
     return {
@@ -121,7 +134,14 @@ export class QuietPages {
 function doubt(pass: Pass, key: string): void {
   const { keys, reverse, firstDoubt } = pass;
   const isEarlier = firstDoubt === undefined || compareKeys(key, firstDoubt) < 0 !== reverse;
-  if (isEarlier && keys.has(key)) pass.firstDoubt = key;
+  if (!isEarlier || !keys.has(key)) return;
+  pass.firstDoubt = key;
+  pass.abandon?.();
+}
+
+/** Whether a list with this limit ends with its first page. */
+export function isLast({ entries, next }: Listing, limit: number): boolean {
+  return next === undefined || entries.length === limit;
 }
 
 /** Whether a key of the listed range lies within the part that the page covers. */

@@ -11,7 +11,7 @@ import type { ConfirmedView, Selection } from "./compared-range.ts";
 import { Comparisons, type ComparisonsOptions } from "./comparisons.ts";
 import { snapshotLostError } from "./errors.ts";
 import { OpenLists, type OpenListsOptions } from "./open-lists.ts";
-import { QuietPages, type QuietPagesOptions } from "./quiet-pages.ts";
+import { QuietPages, type QuietPagesOptions, isLast } from "./quiet-pages.ts";
 import { RemoteViews, type RemoteViewsOptions } from "./remote-views.ts";
 import { type Token, formatToken, parseToken } from "./token.ts";
 import type { View } from "./view.ts";
@@ -98,6 +98,7 @@ export class RangeSnapshots {
   /** Implements `Replica.snapshot`. */
   async list({ before, isLimited = false, ...whole }: SnapshotQuery, deadline: number): Promise<SnapshotPart> {
     const token = before && parseToken(before.mark);
+    if (whole.entriesMax === 0) return this.#release(token);
     const query = toPageQuery(whole);
     if (query.keys.parts.length === 0) return { entries: [], next: undefined, mark: undefined };
     if (before !== undefined && token?.kind === "open")
@@ -107,7 +108,7 @@ export class RangeSnapshots {
     const spare = Math.max(spareKeys.min, Math.ceil(spareKeys.share * limit));
     let selection: Selection = { keys, reverse, wanted: token?.kind === "waiting" ? token.wanted : limit + spare };
     if (token === undefined && this.#comparisons.find(selection)?.isBusy !== true) {
-      const page = await this.#quietPages.list(query, (each) => isLast(each, limit), deadline);
+      const page = await this.#quietPages.list(query, limit, deadline);
       if (page !== undefined) return { ...page, mark: undefined };
     }
     for (;;) {
@@ -117,6 +118,15 @@ export class RangeSnapshots {
       if (part !== undefined) return part;
       selection = { ...selection, wanted: wantedGrowth * selection.wanted };
     }
+  }
+
+  /** Drops the view that a token names. Its client will ask for no further page (L10). */
+  #release(token: Token | undefined): SnapshotPart {
+    if (token?.kind === "open") {
+      if (token.owner === this.#options.self) this.#openLists.release(token.list);
+      else this.remoteViews.release(token.owner, token.list);
+    }
+    return { entries: [], next: undefined, mark: undefined };
   }
 
   /** Resolves with an empty part instead if the comparison takes long, but advances. */
@@ -210,10 +220,6 @@ export class RangeSnapshots {
         withDeadline(this.#options.clock, deadline, view.scan(range, entriesMax), onTimeout),
     };
   }
-}
-
-function isLast({ entries, next }: Listing, limit: number): boolean {
-  return next === undefined || entries.length === limit;
 }
 
 /** A view of the first keys does not show whether others follow them. */

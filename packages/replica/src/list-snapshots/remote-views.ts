@@ -16,7 +16,7 @@ export interface RemoteViewsOptions
     Dependencies,
     "clock" | "exchange" | "currentConfiguration" | "roundMs" | "limits" | "ignoreOperationError"
   > {
-  readonly openLists: Pick<OpenLists, "viewOf" | "finish">;
+  readonly openLists: Pick<OpenLists, "viewOf" | "finish" | "release">;
 }
 
 /** A node that has not answered this many requests, one round timeout apart, is taken for lost. */
@@ -66,16 +66,25 @@ export class RemoteViews {
 
   /** Tells the owner that the last page has been read. If that is lost, the list expires. */
   finish(owner: StoreId, list: string): void {
+    this.#notify(owner, list, undefined);
+  }
+
+  /** Tells the owner that the client needs no page any more, by asking for an empty range. */
+  release(owner: StoreId, list: string): void {
+    this.#notify(owner, list, "");
+  }
+
+  #notify(owner: StoreId, list: string, end: string | undefined): void {
     const { exchange, currentConfiguration } = this.#options;
     const member = this.#find(owner);
-    const body = { kind: "view", list, from: "", end: undefined, entriesMax: 0 } as const;
+    const body = { kind: "view", list, from: "", end, entriesMax: 0 } as const;
     if (member !== undefined) exchange.notify(member, currentConfiguration.context(), body);
   }
 
   /** Serves the request of a member. */
   serve({ list, from, end, entriesMax }: ViewBody, respond: (body: ResponseBody) => void): void {
     const { openLists, ignoreOperationError } = this.#options;
-    if (entriesMax === 0) return openLists.finish(list);
+    if (entriesMax === 0) return end === undefined ? openLists.finish(list) : openLists.release(list);
     if (this.#waiting >= waitingMax) return;
     this.#waiting++;
     void this.#reads

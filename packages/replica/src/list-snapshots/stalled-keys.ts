@@ -1,5 +1,5 @@
 import { Timer, waitForCallback } from "@quorate/primitives";
-import { type Ballot, type StoreId, sameBallot, zeroBallot } from "@quorate/synod";
+import { type Ballot, type StoreId, maxBallot, sameBallot, zeroBallot } from "@quorate/synod";
 import type { ResponseBody } from "../api/frame.ts";
 import { unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
@@ -27,8 +27,8 @@ export interface StalledKeysOwner {
   readonly isAwaited: () => boolean;
   /** How long a store may take to answer. */
   readonly patienceMs: () => number;
-  /** A store holds this ballot. The local store also supplies the value. */
-  readonly onHeld: (store: StoreId, key: string, ballot: Ballot, value: Uint8Array | undefined) => void;
+  /** These stores hold this ballot. `value` is that of the local store. */
+  readonly onHeld: (stores: readonly StoreId[], key: string, ballot: Ballot, value: Uint8Array | undefined) => void;
   /** Called after each attempt to settle a key. */
   readonly onAttempted: (entry: UnsettledKey) => void;
   /** These stores do not answer, or do not accept the rewritten values. */
@@ -109,15 +109,22 @@ export class StalledKeys {
     const { quorum, unsettled, onHeld, onUnfit } = this.#owner;
     const { key } = entry;
     const held = await this.#askQuorum(entry);
+    // The answers may be older than the reports that have settled or replaced the entry.
+    if (held.size === quorum.stores.length && !this.#isCurrent(entry)) return;
     this.#running.set(key, Number.POSITIVE_INFINITY);
     if (this.#isStopped) return;
     if (held.size < quorum.stores.length) return onUnfit(quorum.stores.filter((store) => !held.has(store)));
-    const present = [...held].filter(([, { accepted }]) => !sameBallot(accepted, zeroBallot));
+    const highest = held
+      .values()
+      .map(({ accepted }) => accepted)
+      .reduce(maxBallot);
     // Garbage collection has removed the tombstone, which no store reports (R14).
-    if (present.length === 0) return unsettled.forget(entry);
-    for (const [store, { accepted, value }] of present) onHeld(store, key, accepted, value);
-    if (!this.#isCurrent(entry)) return;
+    if (sameBallot(highest, zeroBallot)) return unsettled.forget(entry);
     const local = held.get(self) as Observed;
+    // One by one, the last answers would make the key unsettled again after the first had settled it.
+    const holders = [...held].flatMap(([store, { accepted }]) => (sameBallot(accepted, highest) ? [store] : []));
+    onHeld(holders, key, highest, local.value);
+    if (!this.#isCurrent(entry)) return;
     const lacking = [...held].flatMap(([store, { accepted }]) => (sameBallot(accepted, entry.ballot) ? [] : [store]));
     const lock = storedTransactionState(local)?.lock;
     if (lock !== undefined && lacking.length === 0) return await waitForUnlock(key, lock, clock.now() + timeoutMs);

@@ -1,4 +1,5 @@
 import type { Member } from "@quorate/membership";
+import { storesIn } from "@quorate/membership/internal";
 import { type Ballot, type Quorum, type StoreId, isQuorum } from "@quorate/synod";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { QuorumContext } from "../peers/phase.ts";
@@ -12,11 +13,19 @@ export interface SubscribedQuorumOptions
 /** Timers have no finer resolution. */
 const tripMsMin = 2;
 
+/** On shorter links a pause costs less than depending on every voter (L9). */
+const distantMsMin = 10;
+
+/** Nor is a voter awaited that is this many times as far away as a quorum. */
+const detourMax = 3;
+
 /** A quorum that includes the local store, and whose accepts this node has received without a gap (L1). */
 export class SubscribedQuorum {
   readonly members: readonly Member[];
   readonly stores: readonly StoreId[];
   readonly asked: QuorumContext;
+  /** Whether it was chosen to include every voter, so that a list needs no quiet moment (L9). */
+  readonly isComplete: boolean;
   readonly #options: SubscribedQuorumOptions;
   readonly #runs: ReadonlyMap<StoreId, number>;
 
@@ -32,11 +41,14 @@ export class SubscribedQuorum {
     const { self, streams, peers, currentConfiguration } = options;
     const [runs, asked] = [streams.runs(number), currentConfiguration.dataQuorumContext()];
     if (!runs.has(self) || !isQuorum(asked.quorum, [...runs.keys()])) return undefined;
+    const all = storesIn(asked.members);
+    if (prefersAllVoters(options, isFit) && all.every((store) => runs.has(store)))
+      return new SubscribedQuorum(options, asked, all, runs, true);
     const distanceOf = (store: StoreId) => peers.roundTripMsOf(store) ?? options.roundMs;
     const worstFirst = [...runs.keys()]
       .filter((store) => store !== self)
       .toSorted((a, b) => Number(isFit(a)) - Number(isFit(b)) || distanceOf(b) - distanceOf(a));
-    return new SubscribedQuorum(options, asked, withoutNeedless(asked.quorum, self, worstFirst), runs);
+    return new SubscribedQuorum(options, asked, withoutNeedless(asked.quorum, self, worstFirst), runs, false);
   }
 
   private constructor(
@@ -44,7 +56,9 @@ export class SubscribedQuorum {
     asked: QuorumContext,
     stores: readonly StoreId[],
     runs: ReadonlyMap<StoreId, number>,
+    isComplete: boolean,
   ) {
+    this.isComplete = isComplete;
     this.#options = options;
     this.#runs = runs;
     this.asked = asked;
@@ -76,6 +90,16 @@ export class SubscribedQuorum {
   get silenceMs(): number {
     return Math.max(this.#options.roundMs, 8 * this.tripMs);
   }
+}
+
+/** Whether a comparison of all voters is likely to be faster than one of the nearest quorum (L9). */
+export function prefersAllVoters(options: SubscribedQuorumOptions, isFit: (store: StoreId) => boolean): boolean {
+  const { self, peers, currentConfiguration } = options;
+  const { members, quorum } = currentConfiguration.dataQuorumContext();
+  const nearestMs = peers.quorumRoundTripMs(quorum);
+  const isUsable = (store: StoreId): boolean =>
+    isFit(store) && !peers.isUnresponsive(store) && (peers.roundTripMsOf(store) ?? Infinity) <= detourMax * nearestMs;
+  return nearestMs >= distantMsMin && members.every(({ store }) => store === self || isUsable(store));
 }
 
 /** Returns the typical time in which these stores answer. A sample that spans a stall of the process is capped. */

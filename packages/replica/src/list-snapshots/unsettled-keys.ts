@@ -22,6 +22,8 @@ export interface UnsettledKeysOptions {
   readonly memory: Pick<MemoryShare, "bytes">;
 }
 
+const rememberedMax = 256;
+
 /** The heap that an unsettled key takes. */
 export function unsettledBytesOf(key: string): number {
   return 300 + 2 * key.length;
@@ -35,6 +37,9 @@ export class UnsettledKeys {
   readonly #options: UnsettledKeysOptions;
   /** In the order of `sinceMs`. */
   readonly #keys = new Map<string, UnsettledKey>();
+  /** The ballots that have settled while a page was on its way, which may show an earlier state. */
+  readonly #settled = new Map<string, Ballot>();
+  #awaitsPage = false;
   #scanned = 0;
 
   constructor(options: UnsettledKeysOptions) {
@@ -59,9 +64,17 @@ export class UnsettledKeys {
     return this.#keys.values();
   }
 
+  /** While a page is awaited, a key that settles is not made unsettled again by an outdated report. */
+  setAwaitsPage(awaitsPage: boolean): void {
+    this.#awaitsPage = awaitsPage;
+    this.#settled.clear();
+  }
+
   /** Records that some store has accepted a ballot. Those in `holders` count towards settling the key. */
   report(key: string, ballot: Ballot, holders: readonly StoreId[], nowMs: number, isScanned = false): void {
     const { stores, isTrusted, memory } = this.#options;
+    const settled = this.#settled.get(key);
+    if (settled !== undefined && compareBallots(ballot, settled) <= 0) return;
     let entry = this.#keys.get(key);
     const order = entry === undefined ? 1 : compareBallots(ballot, entry.ballot);
     if (order < 0) return;
@@ -73,7 +86,9 @@ export class UnsettledKeys {
       if (isScanned) this.#scanned++;
     }
     for (const store of holders) if (!entry.holders.includes(store)) entry.holders.push(store);
-    if (entry.holders.length === stores && isTrusted(ballot)) this.forget(entry);
+    if (!(entry.holders.length === stores && isTrusted(ballot))) return;
+    this.forget(entry);
+    if (this.#awaitsPage && !isScanned && this.#settled.size < rememberedMax) this.#settled.set(key, ballot);
   }
 
   /** Stops tracking a key, unless a higher ballot has replaced this entry. */

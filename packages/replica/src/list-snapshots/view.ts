@@ -41,6 +41,8 @@ export interface ViewOwner {
     entriesMax: number,
     end: string | undefined,
   ) => Promise<StorePage | undefined>;
+  /** A page ends with the entry that reaches this size. */
+  readonly pageBytesMax: number;
   readonly onClosed: (view: View) => void;
 }
 
@@ -51,9 +53,11 @@ export class View {
   readonly saved: BTreeEx<string, SavedValue> = new BTreeEx<string, SavedValue>(undefined, compareKeys);
   readonly #owner: ViewOwner;
   #holders = 1;
+  /** The part of `keys` that may be live. */
+  #used: KeyRanges;
 
   constructor(keys: KeyRanges, generation: Generation, owner: ViewOwner) {
-    this.keys = keys;
+    this.keys = this.#used = keys;
     this.generation = generation;
     this.#owner = owner;
   }
@@ -68,9 +72,14 @@ export class View {
     if (--this.#holders === 0) this.#owner.onClosed(this);
   }
 
+  /** Declares that no key outside this range is live, so that their tombstones need not be read. */
+  narrow(used: KeyRange): void {
+    this.#used = this.keys.within(used);
+  }
+
   /** Reads the start of a range. Rejects with RANGE_CHANGED if the view is lost. */
   async scan(requested: KeyRange, entriesMax: number): Promise<ViewPage> {
-    const keys = this.keys.within(requested);
+    const keys = this.#used.within(requested);
     const range = keys.cover;
     if (keys.parts.length === 0) return { found: [], upTo: undefined };
     const { entries, last } = await this.#readStore(range, entriesMax);
@@ -79,8 +88,15 @@ export class View {
       last || lastKey === undefined || (range.end !== undefined && compareKeys(lastKey, range.end) >= 0);
     const upTo = isComplete ? undefined : lastKey;
     const found: ViewPage["found"][number][] = [];
-    for (const [key, { accepted, value }] of this.#overlay(entries, range, upTo))
-      if (value !== undefined && keys.has(key)) found.push({ key, ballot: accepted, value });
+    let bytes = 0;
+    // The saved values may be far more, or far larger, than those that have replaced them in the store.
+    for (const [key, { accepted, value }] of this.#overlay(entries, range, upTo)) {
+      if (value === undefined || !keys.has(key)) continue;
+      const isFull = found.length >= entriesMax || bytes >= this.#owner.pageBytesMax;
+      if (isFull && found.length > 0) return { found, upTo: found.at(-1)?.key };
+      found.push({ key, ballot: accepted, value });
+      bytes += key.length + value.length;
+    }
     return { found, upTo };
   }
 

@@ -26,7 +26,7 @@ describe("a view (L8)", () => {
     const lists = await startLists("abc", { limits });
     const { a, part, list, fill, pause } = lists;
     const keys = await fill(250, "old");
-    const [query, expected] = [{ ...page, reverse }, await list(a, { reverse })];
+    const [query, expected] = [{ ...page, reverse }, await list(a, { reverse, entriesMax: 1_000 })];
     await pause(100);
     const first = await part(a, query);
     await churn(lists, keys);
@@ -38,7 +38,8 @@ describe("a view (L8)", () => {
       bytes: expect.toSatisfy((bytes) => bytes < (snapshots > 0 ? 20_000 : 1e6)),
     });
     expect(await list(a, query, first)).toEqual(expected);
-    await pause(10_000);
+    await part(a, { entriesMax: 0 }, first);
+    await pause(100);
     expect(a.replica.status().lists).toEqual({ open: 0, snapshots: 0, bytes: 0 });
   });
 
@@ -77,6 +78,24 @@ describe("a view (L8)", () => {
     await expect(part(a, page, another)).rejects.toMatchObject(lost);
     await expect(part(b, page, another)).rejects.toMatchObject(lost);
   });
+
+  it.each([false, true])(
+    "is read in pages of a bounded size after its keys are deleted (reverse: %s)",
+    async (reverse) => {
+      const lists = await startLists("abc", { limits: { pageBytesMax: 10_000 } });
+      const { script, a, b, part, list, fill, remove, pause } = lists;
+      const keys = await fill(100, "x".repeat(1_000));
+      const first = await part(a, { entriesMax: 1, reverse });
+      await Promise.all(keys.map((key) => remove(a, key)));
+      await pause(10);
+      script.sent.length = 0;
+      expect(await list(b, { reverse }, first)).toHaveLength(100);
+      const counts = script.sent.flatMap(({ body }) =>
+        body.kind === "scanned" ? [body.page.values?.length ?? 0] : [],
+      );
+      expect(Math.max(...counts)).toBe(10);
+    },
+  );
 
   it("is refused for other keys than it was started with", async () => {
     const { a, part, fill } = await startLists();

@@ -5,6 +5,7 @@ import { isLive } from "../encoding/digest.ts";
 import { notReadyError } from "../serving.ts";
 import { RangeIndex } from "../watch/range-index.ts";
 import type { KeyRanges } from "../list/key-ranges.ts";
+import type { Report } from "./common-state.ts";
 import { MemoryShare } from "./memory.ts";
 import { type Generation, type SavedValue, View, type ViewOwner } from "./view.ts";
 
@@ -47,6 +48,7 @@ export class Views {
             onFatal(error);
             throw notReadyError("this node is stopping");
           }),
+      pageBytesMax: limits.pageBytesMax,
       onClosed: (view) => this.#close(view),
     };
   }
@@ -95,6 +97,20 @@ export class Views {
     }
   }
 
+  /** Moves a view that nobody reads yet past some later writes (L9). Returns false if there is no memory for them. */
+  advance(view: View, writes: Iterable<Report>): boolean {
+    if (view.generation.isLost) return false;
+    for (const { key, ballot, value } of writes) {
+      const [bytes, outdated] = [savedBytes + 2 * key.length + (value?.length ?? 0), view.saved.get(key)];
+      if (outdated !== undefined) this.#forget(view, outdated);
+      view.saved.delete(key);
+      if (bytes + entryBytes > this.#memory.free) return false;
+      view.saved.set(key, { ballot, value: value && new Uint8Array(value), bytes, views: 1 });
+      this.#charge(view.generation, bytes + entryBytes);
+    }
+    return true;
+  }
+
   /** Gives up the snapshots of the store, which keep its old files on the disk. */
   dropSnapshots(): void {
     for (const generation of this.#withSnapshot) this.#lose(generation);
@@ -119,13 +135,16 @@ export class Views {
   #close(view: View): void {
     const { generation } = view;
     if (!generation.views.delete(view)) return;
-    for (const saved of view.saved.values())
-      this.#charge(generation, -entryBytes - (--saved.views === 0 ? saved.bytes : 0));
+    for (const saved of view.saved.values()) this.#forget(view, saved);
     view.saved.clear();
     if (generation === this.#saving) return this.#index.remove(view.keys.cover, view);
     // Errors are ignored, because the store reports them itself.
     if (generation.views.size === 0 && this.#withSnapshot.delete(generation))
       void generation.snapshot?.close().catch(() => undefined);
+  }
+
+  #forget({ generation }: View, saved: SavedValue): void {
+    this.#charge(generation, -entryBytes - (--saved.views === 0 ? saved.bytes : 0));
   }
 
   #charge(generation: Generation, bytes: number): void {

@@ -79,7 +79,7 @@ export class DeletedRuns {
 
   /**
    * Resolves with the stores of a quorum, including the local one, that still hold exactly the tombstones of a run.
-   * Otherwise the run is forgotten.
+   * Otherwise the run is forgotten. If `among` selects the stores, all of them must hold these.
    */
   async confirm(run: Run, deadline: number, among?: PassRequest["among"]): Promise<readonly StoreId[] | undefined> {
     const stores = await this.#askQuorum(run, deadline, among);
@@ -90,14 +90,14 @@ export class DeletedRuns {
   async #askQuorum(
     { from, end, epoch, sum }: Run,
     deadline: number,
-    among: PassRequest["among"] = () => true,
+    among: PassRequest["among"],
   ): Promise<readonly StoreId[] | undefined> {
     const { self, currentConfiguration, exchange, clock, roundMs } = this.#options;
     const { members, context, quorum, gate } = currentConfiguration.dataQuorumContext();
     // Another epoch may not trust the same ballots (R8).
     if (context.epoch !== epoch || gate?.isOpen === false) return undefined;
     const request = { kind: "scan", after: cursorBefore(from), end, entriesMax: 1, values: false, sum } as const;
-    const [asked, matching] = [members.filter(({ store }) => among(store)), [] as StoreId[]];
+    const [asked, matching] = [members.filter(({ store }) => among?.(store) !== false), [] as StoreId[]];
     return await waitForCallback<StoreId[] | undefined>(
       clock,
       Math.min(roundMs, (deadline - clock.now()) / 2),
@@ -105,6 +105,7 @@ export class DeletedRuns {
         exchange.request(asked, context, request, (store, body) => {
           if (body.kind !== "scanned" || body.page.sum !== sum || body.page.end !== undefined) return finish(undefined);
           matching.push(store);
+          if (among !== undefined && asked.some((each) => !matching.includes(each.store))) return;
           if (isQuorum(quorum, matching) && matching.includes(self)) finish(matching);
         }),
     );

@@ -11,6 +11,8 @@ export interface ScannedKey {
   readonly ballot: Ballot;
   /** The stores that reported that ballot. Present only if the pages differ and the value is undefined. */
   readonly holders?: readonly StoreId[];
+  /** The stores that reported that ballot, if its value is chosen although some page differs. */
+  readonly chosenBy?: readonly StoreId[];
   /**
    * A value that was chosen at some moment during the scan. Undefined if the stores disagree or the ballot is not
    * trusted; the key must then be read individually.
@@ -71,7 +73,7 @@ export function mergeQuorumPages(
     if (end !== undefined && compareKeys(key, end) >= 0) break;
     if (least !== undefined && compareKeys(key, least) > 0) break;
     const holders = cursors.filter(({ page, at }) => page.keys[at] === key);
-    if (compareKeys(key, from) >= 0) found.push(mergeKey(key, holders, context));
+    if (compareKeys(key, from) >= 0) found.push(mergeKey(key, holders, cursors.length, context));
     for (const cursor of holders) cursor.at++;
   }
   return { found, upTo: coversRange ? undefined : least, stores };
@@ -120,14 +122,15 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
 }
 
 /** The key has the local store's value if a quorum holds that at the highest ballot seen, and the ballot is trusted. */
-function mergeKey(key: string, cursors: readonly Cursor[], context: Context): ScannedKey {
+function mergeKey(key: string, cursors: readonly Cursor[], stores: number, context: Context): ScannedKey {
   const ballot = cursors.map(ballotOf).reduce(maxBallot);
   const highest = cursors.filter((cursor) => sameBallot(ballotOf(cursor), ballot));
   const holders = highest.map(({ store }) => store);
   const local = cursors.find(({ store }) => store === context.self);
   const value = local?.page.values?.[local.at];
   const isChosen = holders.includes(context.self) && isTrusted(ballot, context) && isQuorum(context.quorum, holders);
-  return isChosen ? { key, ballot, value } : { key, ballot, holders, value: undefined, localBytes: value?.length };
+  if (!isChosen) return { key, ballot, holders, value: undefined, localBytes: value?.length };
+  return holders.length < stores ? { key, ballot, value, chosenBy: holders } : { key, ballot, value };
 }
 
 function ballotOf({ page, at }: Cursor): Ballot {

@@ -5,6 +5,7 @@ import type { Clock } from "../api/ports.ts";
 import type { Contents } from "../api/transaction.ts";
 import { decodeContent, revisionOf, copyCurrent } from "../encoding/envelope.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
+import type { ReadShortcuts } from "../proposer/reader.ts";
 import type { Draft } from "./draft.ts";
 import { evaluationMs } from "./evaluation.ts";
 
@@ -28,15 +29,8 @@ export interface ReadableGroup {
 }
 
 export interface LockFreeReaderOptions {
-  /**
-   * A linearizable read. If it encounters a lock, it returns the result of `readBehindLock`, or else waits for the
-   * lock.
-   */
-  readonly read: (
-    key: string,
-    deadline: number,
-    readBehindLock: (lock: Lock) => Promise<KeyContent | undefined>,
-  ) => Promise<Current | undefined>;
+  /** A linearizable read. */
+  readonly read: (key: string, deadline: number, shortcuts: ReadShortcuts) => Promise<Current | undefined>;
   readonly registerOf: (key: string) => Promise<Register | undefined>;
   /** Returns the value that the last round of this node chose for a key, if it is cached. */
   readonly chosenValueOf: (key: string) => Uint8Array | undefined;
@@ -84,7 +78,10 @@ export class LockFreeReader {
     const draft = uncommitted.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
     if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimateContents(keys)))
       return undefined;
-    const contents = draft === undefined ? await this.#readTwice(keys, deadline) : copyContents(draft, keys);
+    const contents =
+      draft === undefined
+        ? await this.#readUnlessBusy(keys, deadline, isWanted === undefined)
+        : copyContents(draft, keys);
     return contents !== undefined && isWanted?.(contents) !== false ? contents : undefined;
   }
 
@@ -94,29 +91,51 @@ export class LockFreeReader {
   }
 
   /**
+   * A key on which the stores differ is being written. Its round would wait for a turn (R39), and the second read would
+   * find a later write, so that the transaction of a caller that needs the contents would wait for another.
+   */
+  async #readUnlessBusy(keys: readonly string[], deadline: number, isNeeded: boolean): Promise<Contents | undefined> {
+    let isBusy = false;
+    const skipRound = (): boolean => (isBusy = isNeeded && keys.length > 1);
+    return await this.#readTwice(keys, async (some) => {
+      const found = await this.#readEach(some, deadline, skipRound);
+      return isBusy ? undefined : found;
+    });
+  }
+
+  /**
    * Returns the contents if two consecutive reads agree: a key that has the same revision at two times also has it in
    * between. Cached revisions serve as the first result. An absent key may have existed in between, so only one can be
    * checked, by reading it between two reads of the others. Reads of busy keys would each wait for a turn (R39),
    * whereas a transaction needs only one.
    */
-  async #readTwice(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
+  async #readTwice(
+    keys: readonly string[],
+    readEach: (keys: readonly string[]) => Promise<Contents | undefined>,
+  ): Promise<Contents | undefined> {
     if (keys.length > 1 && this.#options.isContended(keys)) return undefined;
     const cachedRevisions = keys.map((key) => this.#committedRevisionOf(key));
-    const before = await this.#readEach(keys, deadline);
+    const before = await readEach(keys);
+    if (before === undefined) return undefined;
     const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (cachedRevisions[index] ?? "");
     if (keys.length === 1 || keys.every(isConfirmed)) return before;
     if (this.#options.isContended(keys)) return undefined;
     const absent = keys.filter((key) => before.get(key) === undefined);
     if (absent.length > 1) return undefined;
-    const between = await this.#readEach(absent, deadline);
+    const between = await readEach(absent);
     const present = keys.filter((key) => !absent.includes(key));
-    const after = new Map([...(await this.#readEach(present, deadline)), ...between]);
+    const again = between && (await readEach(present));
+    if (between === undefined || again === undefined) return undefined;
+    const after = new Map([...again, ...between]);
     return keys.every((key) => before.get(key)?.revision === after.get(key)?.revision) ? before : undefined;
   }
 
-  async #readEach(keys: readonly string[], deadline: number): Promise<Contents> {
+  async #readEach(keys: readonly string[], deadline: number, skipRound: () => boolean): Promise<Contents> {
     const read = (key: string) =>
-      this.#options.read(key, deadline, (lock) => this.#readBehindLock(key, lock, deadline));
+      this.#options.read(key, deadline, {
+        readBehindLock: (lock) => this.#readBehindLock(key, lock, deadline),
+        skipRound,
+      });
     const found = await Promise.all(keys.map(read));
     return new Map(keys.map((key, index) => [key, found[index]]));
   }

@@ -34,6 +34,11 @@ export class GapDetector {
     return this.#run;
   }
 
+  /** The last batch that has been reported, unless the notification of an earlier one is missing. */
+  get completeUpTo(): number | undefined {
+    return this.#buffered.length === 0 ? this.#upTo : undefined;
+  }
+
   /** Processes a notification. Returns true if `number` or `run` changed. */
   receive(notification: Batches, nowMs: number): boolean {
     const [number, run] = [this.#number, this.#run];

@@ -3,7 +3,7 @@ import type { CurrentConfiguration } from "../configuration/current-configuratio
 import { coveringRangeOf } from "./range-index.ts";
 import { Streams, type StreamsOptions } from "./streams.ts";
 
-type Listener = Pick<StreamsOptions, "onAcceptReported" | "onChange">;
+type Listener = Pick<StreamsOptions, "onAcceptReported" | "onReportedUpTo" | "onChange">;
 
 export interface SharedStreamsOptions extends Omit<StreamsOptions, keyof Listener> {
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext" | "onAdopted">;
@@ -25,6 +25,9 @@ export class SharedStreams {
       ...options,
       onAcceptReported: (store, key, ballot) => {
         for (const listener of this.#ranges.keys()) listener.onAcceptReported(store, key, ballot);
+      },
+      onReportedUpTo: (store, batch) => {
+        for (const listener of this.#ranges.keys()) listener.onReportedUpTo?.(store, batch);
       },
       onChange,
     });

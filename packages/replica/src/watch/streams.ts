@@ -17,6 +17,8 @@ export interface StreamsOptions {
   readonly clock: Clock;
   /** A store accepted this ballot for a key. */
   readonly onAcceptReported: (store: StoreId, key: string, ballot: Ballot) => void;
+  /** A store has reported all its accepts in the current run up to this batch, and none after it. */
+  readonly onReportedUpTo?: (store: StoreId, batch: number) => void;
   /** Called when an awaited response may have arrived, or a notification was missed (`hasGap`). */
   readonly onChange: (hasGap: boolean) => void;
 }
@@ -164,12 +166,14 @@ export class Streams {
   #onNotification(store: StoreId, body: ResponseBody): void {
     const stream = this.#streams.get(store);
     if (stream === undefined || body.kind !== "told") return;
-    const { clock, onAcceptReported, onChange } = this.#options;
+    const { clock, onAcceptReported, onReportedUpTo, onChange } = this.#options;
     stream.receivedAtMs = clock.now();
     // Report the accepts before recording the response, because callers that wait for it rely on all earlier
     // notifications.
     for (const [index, key] of body.keys.entries()) onAcceptReported(store, key, body.ballots[index] as Ballot);
     const { run } = stream.gaps;
     if (stream.gaps.receive(body, stream.receivedAtMs)) onChange(stream.gaps.run !== run);
+    const { completeUpTo } = stream.gaps;
+    if (completeUpTo !== undefined) onReportedUpTo?.(store, completeUpTo);
   }
 }

@@ -15,6 +15,7 @@ export const pageParameters: { readonly [Name in keyof PageQuery]: Parameter<Pag
   reverse: booleanParameter("List in descending order."),
   snapshot: booleanParameter("True: one snapshot covers all pages, whatever the `limit`. False: take no snapshot."),
   mark: stringParameter("The `mark` of the previous page, if it had one."),
+  release: booleanParameter("Free the snapshot that `after` continues, and return no entries."),
 };
 
 /** The response fields for pagination. */
@@ -24,8 +25,8 @@ export const pageFields: { next: typeof next; compared: v.OptionalSchema<v.Gener
 };
 
 export function pageQueryOf(query: PageQuery): ListPart {
-  const { prefix = "", after = "", limit = 0, reverse = false, snapshot = false, mark = "" } = query;
-  return { prefix, after, limit, reverse, snapshot, mark, noSnapshot: query.snapshot === false };
+  const { prefix = "", after = "", limit = 0, reverse = false, snapshot = false, mark = "", release } = query;
+  return { prefix, after, limit, reverse, snapshot, mark, release, noSnapshot: query.snapshot === false };
 }
 
 export function paginationFieldsOf(page: { next: string; compared?: number | undefined }): {

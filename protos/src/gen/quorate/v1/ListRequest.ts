@@ -12,6 +12,7 @@ export interface ListRequest {
   'keys'?: (string)[];
   'withTtl'?: (boolean);
   'noSnapshot'?: (boolean);
+  'release'?: (boolean);
 }
 
 export interface ListRequest__Output {
@@ -25,4 +26,5 @@ export interface ListRequest__Output {
   'keys': (string)[];
   'withTtl': (boolean);
   'noSnapshot': (boolean);
+  'release': (boolean);
 }

@@ -10,6 +10,7 @@ export interface ListStatesRequest {
   'snapshot'?: (boolean);
   'mark'?: (string);
   'noSnapshot'?: (boolean);
+  'release'?: (boolean);
 }
 
 export interface ListStatesRequest__Output {
@@ -21,4 +22,5 @@ export interface ListStatesRequest__Output {
   'snapshot': (boolean);
   'mark': (string);
   'noSnapshot': (boolean);
+  'release': (boolean);
 }
