@@ -101,7 +101,10 @@ describe("quorate execute, member, reconfig, endpoint", () => {
     for (const name of ["n1", "n2", "n3"]) expect(table.stdout).toMatch(new RegExp(`\\| ${name} +\\| member`));
     const dry = await cli("member", "remove", "n3", "--dry-run");
     expect(dry).toMatchObject({ code: 0, stdout: expect.stringContaining("nothing changed") });
-    expect(await cli("reconfig", "status")).toMatchObject({ code: 0, stdout: "no change is running\n" });
+    expect(await cli("reconfig", "status")).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^no change is running\n/),
+    });
     expect(JSON.parse((await cli("member", "list", "-w", "json")).stdout)).toEqual(list);
   });
 

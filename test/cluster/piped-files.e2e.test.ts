@@ -27,10 +27,10 @@ const member = `"$ETCD" --data-dir m1 --listen-peer-urls https://$GRPC --initial
 const piped = (prefix: string) =>
   `--${prefix}cert-file <(cat n1.pem) --${prefix}key-file <(cat n1.key) --${prefix}trusted-ca-file <(cat ca.pem)`;
 
-it("a node and the CLI read their files from pipes, also in UTF-16", async () => {
+it("a node and the CLI read their files from pipes, also with a byte order mark", async () => {
   const { cwd, run } = await setUp();
   const key = join(cwd, "n1.key");
-  writeFileSync(key, Buffer.from(`\ufeff${readFileSync(key, "utf8")}`, "utf16le").swap16());
+  writeFileSync(key, `\ufeff${readFileSync(key, "utf8")}`);
   const node = run(`${start} ${piped("")} --config-file <(echo '{"data-dir":"data"}')`);
   await node.waitFor(/"ready":true/);
   const tls = "--cacert <(cat ca.pem) --cert <(cat client.pem) --key <(cat client.key)";

@@ -12,6 +12,7 @@ import type { PluginOptions } from "typedoc-plugin-markdown";
 import { root } from "../workspace.ts";
 import { declaredStability, entryPoints, listedSpecifiers } from "./entry-points.ts";
 import { code, renderPage } from "./markdown.ts";
+import { renderOptionTakers } from "./option-takers.ts";
 
 const markdown: PluginOptions = {
   outputFileStrategy: "modules",
@@ -55,7 +56,7 @@ export async function renderExportLists(): Promise<ReadonlyMap<string, string>> 
       const file = `${module.name.replace("@quorate/", "").replaceAll("/", "-")}.md`;
       return [file, renderPage([`# ${module.name}`, exportedNames(module).toSorted().join("\n")])] as const;
     });
-    return new Map(reports);
+    return new Map([...reports, ["options.md", renderOptionTakers()]]);
   });
 }
 

@@ -2,7 +2,7 @@
 
 export { expandHome } from "./base/home.ts";
 export { createLogger, flushLog } from "./base/log.ts";
-export { findMisspelledVariable } from "./cli/misspelled-variables.ts";
+export { findMeantVariable, findMisspelledVariable } from "./cli/misspelled-variables.ts";
 export { resolveToken } from "./cli/token.ts";
 export { type GatewayProblem, encodeGatewayReport } from "./diagnostics/gateway-report.ts";
 export { fromSnapshot } from "./embedded/from-snapshot.ts";

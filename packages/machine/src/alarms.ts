@@ -1,4 +1,4 @@
-import { checkFields, isRecord, isObject, isSimilarName } from "./fields.ts";
+import { checkExactFields, isRecord, isObject, isSimilarName } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import { type Schedule, parseSchedule } from "./schedule.ts";
 import { describeThrown } from "./text.ts";
@@ -126,9 +126,12 @@ function parseTiming(
   if (recurrence !== undefined) {
     return `unknown field ${JSON.stringify(recurrence[0])} in an alarm of ${owner}; use everyMs or cron to repeat it`;
   }
-  // A second time would have no effect. Ignoring any other misspelt field would lose an input or a schedule.
-  const isHarmful = (meant: string): boolean => starts.length === 0 || (meant !== "at" && meant !== "afterMs");
-  return checkFields(alarm, alarmFields, () => `an alarm of ${owner}`, {}, isHarmful) ?? { at: firstAt() };
+  try {
+    checkExactFields(alarm, alarmFields, `an alarm of ${owner}`);
+  } catch (error) {
+    return describeThrown(error);
+  }
+  return { at: firstAt() };
 }
 
 /**

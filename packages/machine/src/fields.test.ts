@@ -46,7 +46,6 @@ describe("the result of a transition", () => {
     { status: "paid" },
     { stats: 1 },
     { output: 1, outputs: 2 },
-    { outputs: [1] },
     { alarm: true },
     { alarm: { level: "high" } },
     { messages: [{ machine: "lathe", id: 7 }] },
@@ -57,6 +56,13 @@ describe("the result of a transition", () => {
     }
     const field = Object.keys(fields).at(-1);
     expect(warnings).toEqual([expect.stringContaining(`"${field}" in the result of ${machine.name}.t is ignored`)]);
+  });
+
+  it.each([
+    [{ outptu: 1 }, "output"],
+    [{ delete: true, keepResultMS: 5 }, "keepResultMs"],
+  ])("is rejected if %j would lose its %s", (fields, meant) => {
+    expect(run(fields)).toEqual(expectedBugRejection(`did you mean "${meant}"?`));
   });
 
   it("causes no warning with known or undefined fields", () => {
@@ -90,6 +96,8 @@ describe("an alarm", () => {
 
   it.each([
     [{ after_ms: 5 }, 'did you mean "afterMs"?'],
+    [{ afterMs: 5, note: "x" }, 'unknown field "note" in an alarm'],
+    [{ at: 9_000, after_ms: 5 }, 'did you mean "afterMs"?'],
     [{ afterMs: null }, "must have a valid time"],
     [{ afterMs: "" }, "must have a valid time"],
     [{ afterMs: true }, "must have a valid time"],
@@ -101,40 +109,28 @@ describe("an alarm", () => {
   ])("fails the transition if it is given as %j", (alarm, message) => {
     expect(runWithAlarm(alarm)).toEqual(expectedBugRejection(message));
   });
-
-  it.each([
-    [{ afterMs: 5, note: "x" }, 1_005, 'unknown field "note" in an alarm'],
-    [{ at: 9_000, after_ms: 5 }, 9_000, 'is ignored; did you mean "afterMs"?'],
-  ])("is set with a warning for %j", (alarm, at, message) => {
-    expect(runWithAlarm(alarm)).toMatchObject({ alarms: { expire: { at } } });
-    expect(warnings).toEqual([expect.stringContaining(message)]);
-  });
 });
 
 describe("machine definition options", () => {
   const define = (options: object) => defineMachine({ name: `m${++machines}`, initial: 0, transitions, ...options });
   const adaptReducer = (options: object) => fromReducer((state: number = 0) => state, 0, options);
 
-  it("cause an error if they are misspelled", () => {
-    expect(() => define({ verison: 2 })).toThrow('did you mean "version"?');
-    expect(() => define({ transitions: { t: { ...transitions.t, inputs: effectError } } })).toThrow(
-      'did you mean "input"?',
-    );
-    expect(() => adaptReducer({ Name: "todos" })).toThrow('in the options of fromReducer; did you mean "name"?');
+  it.each([
+    [{ verison: 2 }, "did you mean version?"],
+    [{ description: "x" }, "unknown option description"],
+    [{ transitions: { t: { ...transitions.t, inputs: effectError } } }, "did you mean input?"],
+    [{ transitions: { t: { ...transitions.t, guard: () => false } } }, "unknown option guard"],
+    [{ transitions: { t: { ...transitions.t, migrateInput: {} } } }, "must be a function"],
+    [{ history: { redacted: true } }, "did you mean history.redact?"],
+    [{ history: { entries: 0 } }, "history.entries must be an integer between 1 and 1000, got 0"],
+    [{ handlers: ["a"] }, "must be an object of functions"],
+    [{ handlers: { sms: "off" } }, 'the handler "sms"'],
+  ])("are rejected in %j", (options, message) => {
+    expect(() => define(options)).toThrow(message);
   });
 
-  it("cause a warning if they are unknown", () => {
-    define({ description: "x", transitions: { t: { ...transitions.t, guard: () => true } } });
-    expect(adaptReducer({ initial: 5 }).initial).toBe(0);
-    expect(warnings).toEqual(["description", "guard", "initial"].map((field) => expect.stringContaining(`"${field}"`)));
-  });
-
-  it("cause a warning if they resemble a known option but have another type", () => {
-    define({ versions: ["a"], migrated: true, transitions: { t: { ...transitions.t, inputs: ["a"] } } });
-    adaptReducer({ names: ["a"] });
-    expect(warnings).toEqual(
-      ["version", "migrate", "input", "name"].map((name) => expect.stringContaining(`mean "${name}"`)),
-    );
+  it("of a reducer are rejected if they are unknown", () => {
+    expect(() => adaptReducer({ Name: "todos" })).toThrow("did you mean name?");
   });
 
   it("may be copied from another machine", () => {

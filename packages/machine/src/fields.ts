@@ -1,3 +1,4 @@
+import { findOptionsProblem, nearestName } from "@quorate/primitives";
 import { truncateMessage } from "./text.ts";
 
 // Every JavaScript host has a console, but this package compiles without the types of any host.
@@ -74,7 +75,7 @@ export function checkExactFields(
 ): void {
   const field = Object.keys(value).find((key) => !known.includes(key) && value[key] !== undefined);
   if (field === undefined) return;
-  const meant = known.find((name) => isSimilarName(field, name));
+  const meant = nearestName(field, known);
   const hint = meant === undefined ? `the fields are ${known.join(", ")}` : `did you mean "${meant}"?`;
   throw new TypeError(`unknown field ${describeValue(field)} in ${where}; ${hint}`);
 }
@@ -97,18 +98,12 @@ export function describeValue(value: unknown): string {
 }
 
 /**
- * Checks an options object for unknown fields. Throws a TypeError for a field that looks like a misspelling of one in
- * `known`, unless `isHarmful` returns false for that name and the field's value. Logs any other unknown field once.
- * `where` names the object in messages.
+ * Throws a TypeError for an option that is not in `known`; `where` names the object. Stored bundles that contain
+ * `@quorate/xstate` import this function from the node, so its signature is fixed.
  */
-export function checkOptions(
-  options: object,
-  known: readonly string[],
-  where: string,
-  isHarmful: (meant: string, value: unknown) => boolean = () => true,
-): void {
-  const problem = checkFields(options, known, () => where, {}, isHarmful);
-  if (problem !== undefined) throw new TypeError(problem);
+export function checkOptions(options: object, known: readonly string[], where: string): void {
+  const problem = findOptionsProblem(options, Object.fromEntries(known.map((name) => [name, true])));
+  if (problem !== undefined) throw new TypeError(`${where}: ${problem}`);
 }
 
 /** Logs a warning unless this process has logged the same one before. */

@@ -1,4 +1,5 @@
-import { type AddedFields, isObject } from "./fields.ts";
+import { checkOptions } from "@quorate/primitives";
+import { describeValue, isObject } from "./fields.ts";
 
 /** Configures the history that each instance of a machine keeps. */
 export interface HistoryOptions {
@@ -13,31 +14,23 @@ export interface HistoryOptions {
   readonly redact?: boolean | readonly string[] | undefined;
 }
 
-const isBetween = (min: number, max: number) => (value: unknown) =>
-  Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
-
-const checks = new Map<string, (value: unknown) => boolean>([
-  ["entries", isBetween(1, 1_000)],
-  // A peer message reserves 256 KiB for an instance's metadata, of which the alarms can take 192 KiB.
-  ["bytes", isBetween(1_024, 49_152)],
-  [
-    "redact",
-    (value) => typeof value === "boolean" || (Array.isArray(value) && value.every((name) => typeof name === "string")),
-  ],
-]);
-
-/** Deployed code may use the name for its own data, so an invalid option causes only a warning. */
-export const historyField: AddedFields[string] = {
-  form: "a boolean or { entries: 1 to 1000, bytes: 1024 to 49152, redact: true or an array of field names }",
-  accepts: (value) =>
-    typeof value === "boolean" ||
-    (isObject(value) &&
-      Object.entries(value).every(([name, field]) => field === undefined || checks.get(name)?.(field) === true)),
-  isMisspelt: () => false,
-};
-
-/** An invalid option disables the history, because it may have been meant to redact something. */
+/** Validates the option `history`. Throws a TypeError if it is invalid. */
 export function parseHistoryOption(value: unknown): { readonly history?: boolean | HistoryOptions } {
   if (value === undefined || value === null) return {};
-  return { history: historyField.accepts(value) && value };
+  if (typeof value === "boolean") return { history: value };
+  if (!isObject(value))
+    throw new TypeError(`history must be a boolean or { entries, bytes, redact }, got ${describeValue(value)}`);
+  checkOptions<HistoryOptions>(value, { entries: true, bytes: true, redact: true }, "history");
+  const { entries, bytes, redact = false } = value;
+  checkRange("entries", entries, 1, 1_000);
+  // A peer message reserves 256 KiB for an instance's metadata, of which the alarms can take 192 KiB.
+  checkRange("bytes", bytes, 1_024, 49_152);
+  if (typeof redact !== "boolean" && !(Array.isArray(redact) && redact.every((name) => typeof name === "string")))
+    throw new TypeError(`history.redact must be a boolean or an array of field names, got ${describeValue(redact)}`);
+  return { history: value };
+}
+
+function checkRange(name: string, value: unknown, min: number, max: number): void {
+  if (value === undefined || (Number.isInteger(value) && Number(value) >= min && Number(value) <= max)) return;
+  throw new TypeError(`history.${name} must be an integer between ${min} and ${max}, got ${describeValue(value)}`);
 }

@@ -1,10 +1,11 @@
+import type { OptionNames } from "@quorate/primitives";
 import type { Alarms, RecurringAlarm } from "./alarms.ts";
 import type { Checked, NoKeys } from "./checks.ts";
 import type { InstanceContext, TransitionContext } from "./context.ts";
 import type { Effect, Effects } from "./effects.ts";
-import { type AddedFields, checkFields, isRecord, describeValue, warnOnce, isObject } from "./fields.ts";
+import { checkOptions, isRecord, describeValue, isObject } from "./fields.ts";
 import type { AnyHandlers } from "./handlers.ts";
-import { type HistoryOptions, historyField, parseHistoryOption } from "./history-options.ts";
+import { type HistoryOptions, parseHistoryOption } from "./history-options.ts";
 import { encodeJson, isPlainObject } from "./json.ts";
 import type { Message } from "./send.ts";
 import { checkName } from "./names.ts";
@@ -243,26 +244,28 @@ export interface MachineOptions<State, Schemas, Transitions> {
   } & Transitions;
 }
 
-const optionNames = ["name", "initial", "transitions", "version", "migrate", "migrateEffectInput"];
+const optionNames: OptionNames<MachineOptions<unknown, unknown, unknown>> = {
+  name: true,
+  initial: true,
+  transitions: true,
+  version: true,
+  migrate: true,
+  handlers: true,
+  migrateEffectInput: true,
+  history: true,
+};
+const transitionOptionNames: OptionNames<AnyTransition> = {
+  input: true,
+  apply: true,
+  internal: true,
+  migrateInput: true,
+};
 const isBoolean = (value: unknown): boolean => typeof value === "boolean";
 const isFunction = (value: unknown): boolean => typeof value === "function";
-const addedOptions: AddedFields = {
-  history: historyField,
-  handlers: {
-    form: "an object of functions",
-    accepts: (value) => resemblesHandlers(value) || isEmpty(value),
-    // A misspelled `handlers` option is not an error here, because `client.work` reports missing handlers.
-    isMisspelt: () => false,
-  },
-};
-const addedTransitionOptions: AddedFields = {
-  internal: { form: "a boolean", accepts: () => true, isMisspelt: (value) => value === true },
-  migrateInput: { form: "a function", accepts: isFunction, isMisspelt: isFunction },
-};
 
 /**
  * Defines a state machine. Throws a TypeError for an invalid name, an initial state that is not JSON, a malformed
- * transition, or a misspelt option that would change the machine. Logs a warning for any other unknown option.
+ * transition, or an unknown option.
  */
 export function defineMachine<State, Schemas, Transitions, Empty = NoKeys>(
   options: MachineOptions<State, Schemas, Transitions> & NoInfer<Checked<Transitions, Empty>>,
@@ -273,7 +276,7 @@ export function defineMachine<State, Schemas, Transitions, Empty = NoKeys>(
   const owner = `state machine ${JSON.stringify(name)}`;
   // A definition may be spread into the options of another, which brings its `kind` along.
   const fields = given["kind"] === "quorate-machine" ? { ...given, kind: undefined } : given;
-  checkDefinition(fields, optionNames, addedOptions, owner);
+  checkOptions(fields, Object.keys(optionNames), owner);
   const machine: AnyMachine = {
     kind: "quorate-machine",
     name,
@@ -332,7 +335,9 @@ function checkTransitions(transitions: unknown, owner: string): AnyTransitions {
       const shape = "{ apply: (state, input) => ({ state, output }), input?: a Standard Schema v1 }";
       throw new TypeError(`${where} must have the form ${shape}`);
     }
-    checkDefinition(transition, ["input", "apply"], addedTransitionOptions, where);
+    checkOptions(transition, Object.keys(transitionOptionNames), where);
+    if (transition.migrateInput !== undefined && !isFunction(transition.migrateInput))
+      throw new TypeError(`migrateInput in ${where} must be a function, got ${describeValue(transition.migrateInput)}`);
     // Any value that reads as "yes" must keep clients out.
     copy[name] =
       transition.internal && !isBoolean(transition.internal) ? { ...transition, internal: true } : transition;
@@ -352,29 +357,18 @@ function isSchema(value: unknown): boolean {
   return isRecord(standard) && standard["version"] === 1 && typeof standard["validate"] === "function";
 }
 
-/** Whether a value has the type of an option, so that ignoring it under a similar name would change the machine. */
-export function hasOptionType(option: string, value: unknown): boolean {
-  if (option === "name") return typeof value === "string";
-  if (option === "version") return Number.isSafeInteger(value) && value !== 1;
-  if (option === "input") return isSchema(value);
-  return option === "migrate" ? isFunction(value) : resemblesHandlers(value);
-}
-
-function checkDefinition(fields: object, known: readonly string[], added: AddedFields, where: string): void {
-  const problem = checkFields(fields, known, () => where, added, hasOptionType);
-  if (problem !== undefined) throw new TypeError(problem);
-}
-
 function checkHandlers(handlers: unknown, owner: string): Pick<AnyMachine, "handlers"> {
-  if (!resemblesHandlers(handlers)) return {};
-  const entries = Object.entries(handlers);
+  if (handlers === undefined || handlers === null) return {};
+  if (!isObject(handlers))
+    throw new TypeError(`the handlers of ${owner} must be an object of functions, got ${describeValue(handlers)}`);
+  const entries = Object.entries(handlers).filter(([, handler]) => handler !== undefined);
   for (const [type, handler] of entries) {
     if (isFunction(handler)) continue;
-    warnOnce(
-      `the handler ${JSON.stringify(type)} of ${owner} is ignored; it must be a function, got ${describeValue(handler)}`,
+    throw new TypeError(
+      `the handler ${JSON.stringify(type)} of ${owner} must be a function, got ${describeValue(handler)}`,
     );
   }
-  return { handlers: Object.freeze(Object.fromEntries(entries.filter(([, handler]) => isFunction(handler)))) };
+  return entries.length === 0 ? {} : { handlers: Object.freeze(Object.fromEntries(entries)) as AnyHandlers };
 }
 
 function checkEffectMigrations(migrations: unknown, owner: string): Pick<AnyMachine, "migrateEffectInput"> {
@@ -384,14 +378,6 @@ function checkEffectMigrations(migrations: unknown, owner: string): Pick<AnyMach
     throw new TypeError(`migrateEffectInput of ${owner} must have the form { TYPE: (input, version) => input }`);
   }
   return { migrateEffectInput: Object.freeze({ ...(migrations as Record<string, MigrateInput>) }) };
-}
-
-function resemblesHandlers(value: unknown): value is object {
-  return isObject(value) && Object.values(value).some((item) => typeof item === "function");
-}
-
-function isEmpty(value: unknown): boolean {
-  return isRecord(value) && Object.keys(value).length === 0;
 }
 
 function frozenCopy(initial: unknown, owner: string): unknown {

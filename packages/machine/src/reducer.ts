@@ -1,11 +1,5 @@
-import { checkOptions } from "./fields.ts";
-import {
-  type MachineDefinition,
-  type MachineOptions,
-  type TransitionStep,
-  defineMachine,
-  hasOptionType,
-} from "./machine.ts";
+import { checkOptions } from "@quorate/primitives";
+import { type MachineDefinition, type MachineOptions, type TransitionStep, defineMachine } from "./machine.ts";
 import type { StandardSchema } from "./schema.ts";
 import { typed } from "./typed.ts";
 
@@ -39,7 +33,7 @@ export function fromReducer<State, Action extends { readonly type: string }>(
   initial: State = reducer(undefined, { type: "@@quorate/INIT" } as Action),
   options: FromReducerOptions<State> = {},
 ): FromReducer<State, Action> {
-  checkOptions(options, ["name", "version", "migrate", "history"], "the options of fromReducer", hasOptionType);
+  checkOptions(options, { name: true, version: true, migrate: true, history: true });
   const { name = "reducer", version, migrate, history } = options;
   const apply = (before: State, action: Action) => {
     const state = reducer(before, action);

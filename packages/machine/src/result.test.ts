@@ -187,19 +187,6 @@ describe("a field whose name resembles that of an added field", () => {
     expect(run(fields)).toStrictEqual(expectedApplied({ state: "0", invalid }));
     expect(warnings).toHaveLength(1);
   });
-
-  it("is accepted, rejected or ignored in a machine definition, depending on its value", () => {
-    const define = (options: object, fields: object = {}) =>
-      defineMachine({ name: "d", initial: 0, transitions: { t: { ...transitions.t, ...fields } }, ...options });
-    const handlers = { email: () => 1 };
-    expect(define({ handlers }).handlers).toEqual(handlers);
-    expect(() => define({}, { intenal: true })).toThrow('did you mean "internal"?');
-    expect(warnings).toEqual([]);
-    expect(define({ handler: () => 1, handlers: ["a"] }, { interval: 5 }).handlers).toBeUndefined();
-    expect(warnings).toHaveLength(3);
-    expect(define({ handlers: { ...handlers, sms: "off" } }).handlers).toEqual(handlers);
-    expect(warnings.at(-1)).toContain('handler "sms" of state machine "d" is ignored');
-  });
 });
 
 it.each([

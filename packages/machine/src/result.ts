@@ -70,17 +70,13 @@ const addedFields: AddedFields = {
   keepResultMs: {
     form: "a number of milliseconds, at least 0",
     accepts: isRetention,
-    // Older programs may use a similar name for their own data, so it only causes a warning.
-    isMisspelt: () => false,
+    isMisspelt: isRetention,
   },
 };
 
-/**
- * Whether ignoring a misspelled field would drop alarms. The caller sees an ignored output immediately, but nothing
- * would show that an alarm was not set.
- */
-function losesAlarms(meant: string, value: unknown): boolean {
-  return meant === "alarms" && resemblesAlarms(value);
+/** Whether ignoring a misspelled field would drop the output or alarms. */
+function losesData(meant: string, value: unknown): boolean {
+  return meant === "output" || (meant === "alarms" && resemblesAlarms(value));
 }
 
 /** Validates and encodes what `apply` returned for the JSON-encoded state `before`. */
@@ -96,7 +92,7 @@ export function encodeResult(
     return createBugRejection(`apply must return an object { state, output }${hint}`);
   }
   const describeSource = (): string => `the result of ${source.machine.name}.${source.name}`;
-  const misspelt = checkFields(result, resultFields, describeSource, addedFields, losesAlarms);
+  const misspelt = checkFields(result, resultFields, describeSource, addedFields, losesData);
   if (misspelt !== undefined) {
     if (!source.isReplay) return createBugRejection(misspelt);
     warnOnce(misspelt);

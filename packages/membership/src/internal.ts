@@ -36,3 +36,4 @@ export { levelFields, isOutdated } from "./level.ts";
 export { checkExpectedEpoch } from "./plan.ts";
 export { canFailOver, majorityOfVoters, roleFields, suspendedIn, votersIn } from "./roles.ts";
 export { firstTrustedEpoch, isScanComplete, mayCopy } from "./trusted-ballots.ts";
+export { checkChangeLimits, checkChangeRequest } from "./coordinator/option-names.ts";

@@ -40,9 +40,17 @@ export function brandError(errorClass: abstract new (...args: never[]) => Error,
   });
 }
 
-/** The end of every error about a write with an unknown outcome. A read cannot make a retry safe (R16). */
-export const unknownOutcomeAdvice =
-  "the write may have been applied or may be applied later, so a retry can apply it twice unless both attempts carry the same idempotency key or expect the same revision of a key that they write";
+/** The end of an error with an unknown outcome, for a request that takes neither an idempotency key nor a revision. */
+export const unsafeRetryAdvice =
+  "the write may have been applied or may be applied later, so a retry can apply it twice";
+
+/** The end of every other error about a write with an unknown outcome. A read cannot make a retry safe (R16). */
+export const unknownOutcomeAdvice: string = `${unsafeRetryAdvice} unless both attempts carry the same idempotency key or expect the same revision of a key that they write`;
+
+/** Replaces {@link unknownOutcomeAdvice} with {@link unsafeRetryAdvice}, for a caller that could not follow it. */
+export function withoutRetryAdvice(message: string): string {
+  return message.replace(unknownOutcomeAdvice, unsafeRetryAdvice);
+}
 
 /** Takes the place of {@link unknownOutcomeAdvice} for a prefix, which has neither an idempotency key nor a revision. */
 export const prefixDeletionAdvice =
@@ -50,8 +58,8 @@ export const prefixDeletionAdvice =
 
 /** Removes from an error message what it says about the outcome, for a caller that knows more. */
 export function withoutOutcome(message: string): string {
-  return [`: ${unknownOutcomeAdvice}`, `; ${unknownOutcomeAdvice}`, `; ${prefixDeletionAdvice}`]
-    .reduce((rest, advice) => rest.replace(advice, ""), message)
+  return [`: ${unsafeRetryAdvice}`, `; ${unsafeRetryAdvice}`, `; ${prefixDeletionAdvice}`]
+    .reduce((rest, advice) => rest.replace(advice, ""), withoutRetryAdvice(message))
     .replace(/; nothing was (?:applied|changed)| before anything was applied/, "");
 }
 

@@ -4,26 +4,22 @@ declare class TextDecoder {
   decode(bytes: Uint8Array, options: { readonly stream: boolean }): string;
 }
 
-const notText = "it is not UTF-8 text; save it as UTF-8, or as UTF-16 with a byte order mark";
+const notText = "it is not UTF-8 text; save it as UTF-8";
 
 /**
- * Returns a function that decodes the consecutive chunks of a user's text file. A byte order mark selects UTF-16, and
- * all other text is UTF-8 (R28). The function throws an error that names the encodings to save in.
+ * Returns a function that decodes the consecutive chunks of a user's text file, which must be UTF-8, with or without a
+ * byte order mark (R28). The function throws an error that names the encoding to save in.
  */
 export function createTextDecoder(): (bytes: Uint8Array, isLast: boolean) => string {
-  let decoder: TextDecoder | undefined;
+  const decoder = new TextDecoder("utf-8", { fatal: true });
   return (bytes, isLast) => {
-    const mark = `${bytes[0]} ${bytes[1]}`;
-    decoder ??= new TextDecoder({ "255 254": "utf-16le", "254 255": "utf-16be" }[mark] ?? "utf-8", { fatal: true });
-    let text: string;
+    // NUL is valid UTF-8, but no text file has one.
+    if (bytes.includes(0)) throw new Error(notText);
     try {
-      text = decoder.decode(bytes, { stream: !isLast });
+      return decoder.decode(bytes, { stream: !isLast });
     } catch (cause) {
       throw new Error(notText, { cause });
     }
-    // UTF-16 without a mark, and UTF-32, would otherwise pass as text with NUL characters.
-    if (text.includes("\0")) throw new Error(notText);
-    return text;
   };
 }
 

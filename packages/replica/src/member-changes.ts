@@ -1,4 +1,5 @@
 import { type ConfigurationEntry, type NodeId, type Target, membersOf } from "@quorate/membership";
+import { checkOptions } from "@quorate/primitives";
 import { notAppliedError } from "./api/error.ts";
 import type { Replica } from "./api/replica.ts";
 
@@ -7,12 +8,14 @@ import type { Replica } from "./api/replica.ts";
  * new configuration once the change is committed; a new voter, the default role, then holds all data. Rejects with
  * `MEMBER_EXISTS` if a member has that name or address, and otherwise like {@link Replica.reconfigure}.
  */
-export function addMember(
+export async function addMember(
   replica: Replica,
-  { node, address, role }: { readonly node: string; readonly address: string; readonly role?: "voter" | "witness" },
+  options: { readonly node: string; readonly address: string; readonly role?: "voter" | "witness" },
   deadline: number,
 ): Promise<ConfigurationEntry> {
-  return changeMembers(replica, deadline, (members) => {
+  checkOptions(options, { node: true, address: true, role: true });
+  const { node, address, role } = options;
+  return await changeMembers(replica, deadline, (members) => {
     const existing = members.find((member) => member.node === node || member.address === address);
     if (existing === undefined) return [...members, { node: node as NodeId, address, role }];
     const message = `cannot add ${node} at ${address}: ${existing.node} at ${existing.address} is already a member`;

@@ -1,4 +1,5 @@
 import { isAbort } from "@quorate/membership";
+import { checkOptions } from "@quorate/primitives";
 import type { Outcome } from "@quorate/replica";
 import { swapAddresses } from "./address-swaps.ts";
 import { Administrator } from "./administrator.ts";
@@ -113,6 +114,7 @@ export function votersOnlyPlanOf(seed: number): Plan {
  * incomplete, out of range or belongs to another seed.
  */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<SeedResult> {
+  checkOptions(options, { plan: true, traceEvents: true, settle: true });
   const generated = planOfSeed(seed);
   return new SeedRun(options.plan === undefined ? generated : validatePlan(generated, options.plan), options).execute();
 }

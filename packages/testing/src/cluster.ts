@@ -1,5 +1,6 @@
 import type { Client, ReloadOptions, Worker } from "@quorate/client";
 import type { AnyMachine } from "@quorate/machine";
+import { checkOptions } from "@quorate/primitives";
 import { inlineMachines } from "@quorate/services";
 import { type Incompatibility, checkCompatibility } from "@quorate/services/internal";
 import { ClientProcess } from "./client-process.ts";
@@ -9,7 +10,7 @@ import {
   type ClusterOptions,
   checkOption,
   checkMachines,
-  checkOptionNames,
+  clusterOptionNames,
   resolveClusterOptions,
   isSeed,
 } from "./options.ts";
@@ -82,7 +83,8 @@ const dueWorkMsMax = 5_000;
  * test waits for a call, `advance` or `settle`, and otherwise no faster than real time. No global is replaced.
  */
 export async function testCluster(options: TestClusterOptions): Promise<TestCluster> {
-  const shared = resolveClusterOptions(options, ["seed"]);
+  checkOptions(options, { ...clusterOptionNames, seed: true });
+  const shared = resolveClusterOptions(options);
   const { seed = 1 } = options;
   checkOption(isSeed(seed), "seed must be a non-negative integer", seed);
   return await startCluster(new World({ ...shared, seed, latencyMs: 0, isDeterministic: false }));
@@ -107,7 +109,7 @@ export async function startCluster(world: World): Promise<TestCluster> {
       await world.finishWork(dueWorkMsMax, false);
     },
     async settle(options = {}) {
-      checkOptionNames(options, ["timeout"]);
+      checkOptions(options, { timeout: true });
       const { timeout = "1h" } = options;
       const pending = await world.finishWork(millisecondsOf("timeout", timeout), true);
       if (pending === undefined) return;
@@ -136,6 +138,8 @@ export async function startCluster(world: World): Promise<TestCluster> {
       }
     },
     async reload(machines, options) {
+      // The client checks them too, but only after the nodes have been given the new code.
+      checkOptions(options, { dryRun: true, force: true, skipUnreachable: true, timeoutMs: true, signal: true });
       checkMachines(machines);
       for (const node of world.nodes) node.machines = inlineMachines(machines);
       // Lets a node that was just restarted open its store, and the client notice that its connection is gone.

@@ -1,5 +1,6 @@
 import { format, inspect } from "node:util";
 import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
+import type { OptionNames } from "@quorate/primitives";
 import type { Logger } from "@quorate/services";
 import type { WorldOptions } from "./world.ts";
 
@@ -15,6 +16,8 @@ export interface ClusterOptions {
   readonly log?: Logger | undefined;
 }
 
+export const clusterOptionNames: OptionNames<ClusterOptions> = { machines: true, nodes: true, now: true, log: true };
+
 const ignore = (): void => {};
 const errorsOnly: Logger = {
   debug: ignore,
@@ -28,27 +31,15 @@ export function checkOption(isValid: boolean, requirement: string, value: unknow
   if (!isValid) throw new TypeError(`${requirement}, got ${inspect(value, { depth: 0, breakLength: Infinity })}`);
 }
 
-/** Throws a TypeError unless `options` is an object with only the known properties. */
-export function checkOptionNames(options: unknown, known: readonly string[]): void {
-  checkOption(
-    typeof options === "object" && options !== null && !Array.isArray(options),
-    "options must be an object",
-    options,
-  );
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new TypeError(`unknown option "${unknown}"; the options are ${known.join(", ")}`);
-}
-
 export function isSeed(seed: unknown): seed is number {
   return Number.isSafeInteger(seed) && (seed as number) >= 0;
 }
 
-/** Validates the shared options and applies their defaults. `others` names the caller's own options. */
+/** Validates the shared options and applies their defaults. */
 export function resolveClusterOptions(
   options: ClusterOptions,
-  others: readonly string[],
 ): Pick<WorldOptions, "machines" | "nodes" | "startMs" | "log"> {
-  checkOptionNames(options, ["machines", "nodes", "now", "log", ...others]);
+  checkOption(options !== undefined, "options must be an object", options);
   const { machines, nodes = 3, now = Date.UTC(2030, 0), log = errorsOnly } = options;
   checkMachines(machines);
   checkOption(Number.isInteger(nodes) && nodes >= 1 && nodes <= 7, "nodes must be an integer between 1 and 7", nodes);

@@ -12,6 +12,7 @@ import {
   runTransition,
   versionOf,
 } from "@quorate/machine";
+import { checkOptions } from "@quorate/primitives";
 import { compareDigests, summarizeWork } from "@quorate/services/internal";
 
 /** The options of {@link replay}. */
@@ -79,8 +80,10 @@ type Call<Recorded = HistoryEntry | HistoryCrash> = Recorded & { readonly isGive
 export function replay<Machine extends AnyMachine>(
   machine: Machine,
   history: InstanceHistory,
-  { inputs = {}, crashInputs = {} }: ReplayOptions = {},
+  options: ReplayOptions = {},
 ): Replay<StateOf<Machine>> {
+  checkOptions(options, { inputs: true, crashInputs: true });
+  const { inputs = {}, crashInputs = {} } = options;
   checkHistory(machine, history);
   const { isCreated, version = 1, previousVersion = version } = history.entries[0] ?? {};
   let before: Outcome = isCreated ? { state: null } : migrate(machine, history.start, previousVersion);

@@ -1,9 +1,9 @@
 import { QuorateError } from "@quorate/client";
-import { messageOf } from "@quorate/primitives";
+import { messageOf, checkOptions, editDistance } from "@quorate/primitives";
 import { brandError } from "@quorate/replica/internal";
 import { type TestCluster, startCluster } from "./cluster.ts";
 import { type Fault, FaultInjector, type InjectedFault, allFaults, defaultFaults } from "./faults.ts";
-import { type ClusterOptions, checkOption, resolveClusterOptions, isSeed } from "./options.ts";
+import { type ClusterOptions, checkOption, clusterOptionNames, resolveClusterOptions, isSeed } from "./options.ts";
 import { World } from "./world.ts";
 
 /** The cluster of one seed. */
@@ -60,7 +60,8 @@ const phaseMsMax = 3_650 * 86_400_000;
  * provided that the scenario and its handlers are deterministic.
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulationSummary> {
-  const shared = resolveClusterOptions(options, ["seeds", "faults", "scenario", "invariant"]);
+  checkOptions(options, { ...clusterOptionNames, seeds: true, faults: true, scenario: true, invariant: true });
+  const shared = resolveClusterOptions(options);
   const { faults = defaultFaults, scenario, invariant } = options;
   checkOption(typeof scenario === "function", "scenario must be a function", scenario);
   checkOption(typeof invariant === "function", "invariant must be a function", invariant);
@@ -79,6 +80,10 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
 function* seedsOf(seeds: number | readonly number[] = 100): Generator<number> {
   const isValid = Array.isArray(seeds) ? seeds.length > 0 && seeds.every(isSeed) : isSeed(seeds) && seeds > 0;
   checkOption(isValid, "seeds must be a positive count or a non-empty array of non-negative integers", seeds);
+  for (const name of Object.keys(process.env)) {
+    if (name !== "QUORATE_SEED" && editDistance(name.toUpperCase(), "QUORATE_SEED") <= 1)
+      throw new TypeError(`unknown environment variable ${name}; did you mean QUORATE_SEED?`);
+  }
   const replayed = process.env["QUORATE_SEED"] ?? "";
   checkOption(/^\d{0,15}$/.test(replayed), "QUORATE_SEED must be a non-negative integer", replayed);
   if (replayed !== "") yield Number(replayed);

@@ -1,4 +1,5 @@
 import type { ChannelOptions, ServerOptions } from "@grpc/grpc-js";
+import { type OptionNames, checkOptions } from "@quorate/primitives";
 import { type Clock, type Random, defaultReplicaLimits } from "@quorate/replica";
 import type { PeerAuthentication } from "./authentication.ts";
 import type { Hello, PeerIdentity } from "./hello.ts";
@@ -30,6 +31,19 @@ export interface TransportLimits {
   /** How long `close` waits for streams to end gracefully. */
   readonly closeMs: number;
 }
+
+/** The names of the limits. */
+export const transportLimitNames: OptionNames<TransportLimits> = {
+  frameBytesMax: true,
+  queueBytesMax: true,
+  queuesBytesMax: true,
+  handshakeMs: true,
+  backoffMinMs: true,
+  backoffMaxMs: true,
+  keepaliveMs: true,
+  keepaliveTimeoutMs: true,
+  closeMs: true,
+};
 
 /** A network event, for logs and metrics. Events do not affect the transport's behaviour. */
 export type TransportEvent =
@@ -107,6 +121,7 @@ export function channelOptions(limits: TransportLimits): ChannelOptions {
 
 /** Returns the options that the `grpc.Server` hosting the peer service must be created with. */
 export function peerServerOptions(limits: TransportLimits): ServerOptions {
+  checkOptions(limits, transportLimitNames, "limits");
   return connectionOptions(limits);
 }
 

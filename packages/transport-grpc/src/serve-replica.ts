@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { isIP } from "node:net";
 import { connect, createSecureContext } from "node:tls";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import { BoundedMap, withTimeout } from "@quorate/primitives";
+import { BoundedMap, withTimeout, checkOptions } from "@quorate/primitives";
 import {
   type AcceptorStore,
   type Member,
@@ -99,7 +99,7 @@ const lastResponsesMs = 1_000;
  * member's place.
  */
 export async function serveReplica(options: ServeReplicaOptions): Promise<ServedReplica> {
-  checkOptions(options);
+  checkServeOptions(options);
   const warnings = createWarningObservers(options.node, () => opened?.status());
   const { store, tls, observe = warnings.observe, onFatal = throwUncaught } = options;
   const node = options.node as NodeId;
@@ -197,7 +197,21 @@ function transportLimitsFor({ payloadBytesMax, frameBytesMax }: ReplicaLimits): 
   return { ...defaultTransportLimits, frameBytesMax, queueBytesMax };
 }
 
-function checkOptions({ node, address, tls, insecure, admin = false }: ServeReplicaOptions): void {
+function checkServeOptions(options: ServeReplicaOptions): void {
+  checkOptions(options, {
+    node: true,
+    address: true,
+    store: true,
+    tls: true,
+    insecure: true,
+    admin: true,
+    limits: true,
+    observe: true,
+    onTransportEvent: true,
+    onFatal: true,
+  });
+  const { node, address, tls, insecure, admin = false } = options;
+  checkOptions(tls, { ca: true, cert: true, key: true }, "tls");
   if (typeof admin !== "boolean" && (typeof admin !== "function" || tls === undefined)) {
     throw new TypeError(`\`admin\` must be a boolean, or with \`tls\` a function, got a ${typeof admin}`);
   }

@@ -5,10 +5,10 @@ import {
   type Json,
   type Message,
   checkEffectTiming,
-  checkOptions,
   encodeJson,
 } from "@quorate/machine";
 import { type AnyEventObject, isMachineSnapshot } from "xstate";
+import { checkOptions } from "@quorate/primitives";
 import type { Chart } from "./chart.ts";
 import type { DeletionPolicy } from "./deletion.ts";
 import { hash } from "./identity.ts";
@@ -100,8 +100,8 @@ function validateEffectOptions(options: XStateEffectOptions = {}): XStateEffectO
   }
   checkOptions(
     options,
-    ["timeoutMs", "startTimeoutMs", "limit", "retry", "retryErrors"],
-    "the effects option of fromXState",
+    { timeoutMs: true, startTimeoutMs: true, limit: true, retry: true, retryErrors: true },
+    "effects",
   );
   checkEffectTiming({ ...options, limit: withKey(options.limit, () => undefined) }, "effects");
   const { retryErrors = false } = options;

@@ -171,7 +171,7 @@ export class Operator {
     if (stderr.includes("wait for the current membership change (`quorate reconfig status`)")) {
       await eventually("the membership change to end", async () => {
         const { stdout } = await this.#site.cli(["reconfig", "status"]);
-        return stdout === "no change is running\n" || undefined;
+        return stdout.startsWith("no change is running\n") || undefined;
       });
       return await this.#runAdvisedCommand(command);
     }

@@ -35,8 +35,8 @@ export function readConfigFile(file: string, warn: (message: string) => void): r
     if (text.trim() === "") throw new Error("it is empty; check the program that writes it");
     const [first, ...others] = parseAllDocuments(text, { ...yamlOptions, logLevel: "error" });
     if (first?.errors[0] !== undefined) throw first.errors[0];
-    if (others.some((document) => hasSecuritySetting(document.toJS())))
-      throw new Error('only the first YAML document is read, but a later one has security settings; remove the "---"');
+    if (others.some((document) => document.errors.length > 0 || document.toJS()))
+      throw new Error('it has several YAML documents; remove the "---" between them');
     const mapping = keepDataDirectory(toMapping(first?.toJS(), "the file"), warn);
     return entriesOf(mapping).flatMap(([key, value]) => settingsOf(key, value, file));
   } catch (cause) {

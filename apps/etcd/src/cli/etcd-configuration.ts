@@ -1,6 +1,6 @@
 import { waitForPipes } from "@quorate/client/tls";
-import { expandHome } from "@quorate/node/internal";
-import { messageOf, editDistance } from "@quorate/primitives";
+import { expandHome, findMeantVariable } from "@quorate/node/internal";
+import { messageOf } from "@quorate/primitives";
 import type { Option } from "commander";
 import type { Setting } from "./config-file.ts";
 import { foreignFlags, isSecuritySetting } from "./etcd-flags.ts";
@@ -93,6 +93,8 @@ export async function readEtcdConfiguration(
     else if (foreign?.treatment === "refuse") throw new UsageError(`${origin} is not supported; ${foreign.reason}`);
     else if (foreign === undefined && (isSecuritySetting(name) || origin.includes("-security.")))
       throw new UsageError(`${origin} is an unknown security setting; correct or remove it`);
+    else if (foreign === undefined && !origin.startsWith("ETCD_"))
+      throw new UsageError(`${origin} is an unknown setting; correct or remove it`);
     else ignored.getOrInsertComputed(foreign?.reason ?? "unknown setting", () => []).push(origin);
   }
   for (const [reason, origins] of ignored) warn(`ignoring ${origins.join(", ")}: ${reason}`);
@@ -104,15 +106,15 @@ export async function readEtcdConfiguration(
 }
 
 /**
- * Unknown settings are ignored as in etcd, because images and scripts define their own. But a near miss of a setting
- * that is otherwise unset would leave it at its default, such as a data directory outside the volume.
+ * Unknown variables are ignored as in etcd, because images and scripts define their own. But a near miss would leave a
+ * setting at its default, such as a data directory outside the volume.
  */
 function rejectMisspelled(options: Options, settings: readonly Setting[]): void {
-  const lettersOf = (name: string): string => name.replaceAll(/[^a-z\d]/g, "");
-  const unset = [...options.keys()].filter((name) => !settings.some((setting) => setting.name === name));
+  const refused = [...foreignFlags].flatMap(([name, { treatment }]) => (treatment === "refuse" ? [name] : []));
+  const known = [...options.keys(), ...refused].map((name) => `ETCD_${name}`);
   for (const { name, value, origin } of settings) {
     if (value === "" || options.has(name) || foreignFlags.has(name) || isSecuritySetting(name)) continue;
-    const meant = unset.find((candidate) => editDistance(lettersOf(name), lettersOf(candidate)) <= 1);
+    const meant = findMeantVariable(`ETCD_${name}`, "ETCD", known)?.slice("ETCD_".length);
     if (meant !== undefined) throw new UsageError(`${origin} is unknown; did you mean ${meant}? Correct or remove it`);
   }
 }

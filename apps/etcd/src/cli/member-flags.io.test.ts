@@ -108,6 +108,10 @@ peer-transport-security: { cert-file: c, key-file: k, trusted-ca-file: ca, allow
 it.each([
   ["name: [", "cannot read --config-file"],
   ["ETCD_NAME=a", "must be a mapping"],
+  ["name: a\n---\ndata-dir: d", "several YAML documents"],
+  ["---\n---\ndata-dir: d", "several YAML documents"],
+  ["name: a\nstorage: /data", "is an unknown setting"],
+  ["name: a\nmember: { data-dir: d }", "is an unknown setting"],
   ["client-transport-security: { trusted: a }", "unknown security setting"],
   ["client-transport-securty: { cert-file: a }", "unknown section with security settings"],
   ["data-dir: { path: a }", "got a mapping"],
@@ -167,13 +171,11 @@ it.each([
   ],
   ["name: a\nname: b", { name: "b" }],
   ["name: a\n---\n", { name: "a" }],
-  ["name: a\n---\nname: b", { name: "a" }],
-  ["name: a\nlabels: { team: [{ b: c }] }", { name: "a" }],
   ["name: a\nself-signed-cert-validity: 10", { name: "a" }],
   ["Data-Dir: d\nname: a\nNAME: b", { dataDir: "d", name: "a" }],
   ["Client-Transport-Security: { Client-Cert-Auth: y }", { clientCertAuth: true }],
   ["# comment\rname: a\rdata-dir: d\r", { name: "a", dataDir: "d" }],
-  [Buffer.from("\uFEFFname: a", "utf16le"), { name: "a" }],
+  [Buffer.from("\uFEFFname: a"), { name: "a" }],
 ])("reads the file %j as etcd does", async (text, expected) => {
   expect((await read(configFile(text))).flags).toMatchObject(expected);
 });
@@ -232,10 +234,12 @@ it("treats an empty path as no token file", async () => {
   expect(await readToken({ namespace: "n", discovery: true, tokenFile: "" }, {})).toBeUndefined();
 });
 
-it("rejects a near miss of a setting that is unset, and ignores other unknown settings", async () => {
+it("rejects a near miss of a setting, and ignores other unknown variables", async () => {
   await expect(read("--name=a", { ETCD_DATADIR: "/data" })).rejects.toThrow("did you mean data-dir?");
   await expect(read(configFile("data_dir: /data"))).rejects.toThrow("did you mean data-dir?");
-  expect((await read("--data-dir=d", { ETCD_DATADIR: "d", ETCD_VERSION: "3" })).flags.dataDir).toBe("d");
+  await expect(read("--name=a", { ETCD_DATA_DIRECTORY: "/data" })).rejects.toThrow("did you mean data-dir?");
+  await expect(read("--name=a", { ETCD_ADVERTISED_CLIENT_URL: "u" })).rejects.toThrow("advertise-client-urls?");
+  expect((await read("--data-dir=d", { ETCD_VERSION: "3" })).flags.dataDir).toBe("d");
 });
 
 it("expands ~ in a path", async () => {

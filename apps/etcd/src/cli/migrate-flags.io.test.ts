@@ -13,7 +13,7 @@ function read(content: string | Buffer): Record<string, string> {
 
 it.each([
   ["a byte order mark", "\ufeffapp:pä ss\nweb:a:b\n"],
-  ["UTF-16 and CRLF", Buffer.from("\ufeffapp:pä ss\r\nweb:a:b\r\n", "utf16le")],
+  ["CRLF", "app:pä ss\r\nweb:a:b\r\n"],
   ["carriage returns", "app:pä ss\rweb:a:b\r"],
   ["indentation, blank lines and two files joined", "  app:pä ss\n \n\ufeffweb:a:b"],
 ])("reads a passwords file with %s", (_, content) => {
@@ -22,6 +22,7 @@ it.each([
 
 it.each([
   [Buffer.from("app:päss\n", "latin1"), "save it as UTF-8"],
+  [Buffer.from("\ufeffapp:pass", "utf16le"), "save it as UTF-8"],
   [Buffer.from("app:pass", "utf16le"), "save it as UTF-8"],
   ["app:pass \n", "line 1 of --passwords-file has a space"],
   ["app: pass\n", "line 1 of --passwords-file has a space"],

@@ -1,7 +1,7 @@
 import { buffer } from "node:stream/consumers";
 import { openForReading } from "../base/pipes.ts";
 import { BackupError } from "./format/backup-error.ts";
-import { secretOf } from "./format/passphrase.ts";
+import { secretOf, withoutFinalNewline } from "./format/passphrase.ts";
 
 /** The files of one backup: a full backup, and optionally a differential one. */
 export interface BackupFiles {
@@ -40,7 +40,7 @@ export async function readPassphrase(file: string | undefined): Promise<Uint8Arr
     .catch((error: unknown) => {
       throw toBackupError("read", file, error);
     });
-  const { length } = secretOf(content);
+  const { length } = withoutFinalNewline(content);
   if (length > 0 && length <= secretBytesMax) return content;
   const what = length === 0 ? "is empty" : `is larger than ${secretBytesMax} bytes`;
   throw new BackupError(
@@ -48,6 +48,13 @@ export async function readPassphrase(file: string | undefined): Promise<Uint8Arr
     `the passphrase file ${file} ${what}`,
     "write the passphrase or key to the file",
   );
+}
+
+/** Like {@link readPassphrase}, but rejects a file that cannot encrypt a new backup, before the work begins. */
+export async function readNewPassphrase(file: string | undefined): Promise<Uint8Array | undefined> {
+  const content = await readPassphrase(file);
+  if (content !== undefined) secretOf(content);
+  return content;
 }
 
 const adviceByCode: Readonly<Record<string, string>> = {

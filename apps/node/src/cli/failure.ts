@@ -1,5 +1,11 @@
 import type { MachineRefusal, QuorateError } from "@quorate/client";
-import { messageOf, prefixDeletionAdvice, unknownOutcomeAdvice } from "@quorate/primitives";
+import {
+  messageOf,
+  prefixDeletionAdvice,
+  unknownOutcomeAdvice,
+  unsafeRetryAdvice,
+  withoutRetryAdvice,
+} from "@quorate/primitives";
 import type { BackupError } from "../backup/format/backup-error.ts";
 import type { WriteOut } from "./arguments.ts";
 import { isTlsErrorMessage, isQuorateError } from "../diagnostics/client-errors.ts";
@@ -17,6 +23,8 @@ export interface CommandContext {
   readonly effect: "read" | "write";
   readonly endpoints: readonly string[];
   readonly timeoutMs: number;
+  /** Set if the command does not have `--idempotency-key`, which makes a retry safe. */
+  readonly lacksSafeRetry?: boolean;
   /** The command that shows the state of the affected machine, for hints. */
   readonly stateCommand?: string | undefined;
 }
@@ -160,7 +168,8 @@ export function explainError(error: unknown, context: CommandContext): Explanati
     const exitCode = exitCodeOf(error, context.effect);
     const { reason, outcome, message, metadata, refusal } = error;
     const next = suggestNextStep(error, exitCode, context);
-    const withoutAdvice = message.replace(`; ${next}`, "").replace(`: ${next}`, "");
+    const fitted = context.lacksSafeRetry === true ? withoutRetryAdvice(message) : message;
+    const withoutAdvice = fitted.replace(`; ${next}`, "").replace(`: ${next}`, "");
     const explanation = { exitCode, reason, outcome, message: withoutAdvice, to, next, metadata };
     return refusal === undefined ? explanation : { ...explanation, refusal };
   }
@@ -222,7 +231,9 @@ function suggestNextStep(
     if (given !== undefined) return given;
     return /^(member|reconfig)/.test(context.command)
       ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry; if it makes no progress, `quorate doctor` names the cause"
-      : unknownOutcomeAdvice;
+      : context.lacksSafeRetry === true
+        ? unsafeRetryAdvice
+        : unknownOutcomeAdvice;
   }
   if ("paused" in metadata) return "run `quorate instances resume MACHINE ID`, then retry";
   if (metadata["cause"] === "contention")

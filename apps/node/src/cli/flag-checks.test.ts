@@ -32,21 +32,23 @@ describe("the check for flags that would give a wrong result if ignored", () => 
   });
 });
 
+it("rejects a second value of a flag", async () => {
+  const { code, stderr, calls } = await runCli(["put", "k", "v", "--ttl", "5s", "--ttl", "6s"], { answers: {} });
+  expect({ code, calls }).toEqual({ code: 2, calls: [] });
+  expect(stderr).toContain("--ttl must be given only once");
+});
+
 describe("harmless flags that have no effect", () => {
   const answers = { put: { revision: "r", version: 1 }, get: { value: Buffer.from("v"), revision: "r", version: 1 } };
 
-  it.each([
-    [
-      ["put", "k", "v", "--ttl", "5s", "--ttl", "6s", "--ttl", "7s"],
-      "--ttl is given more than once",
-      [{ ttlMs: 7_000 }],
-    ],
-    [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only has no effect", [undefined]],
-  ])("cause a warning in %j", async (argv, message, options) => {
-    const { code, stderr, calls } = await runCli(argv, { answers });
-    expect([code, calls.map(({ args }) => args[2])]).toEqual([0, options]);
-    expect(stderr.trimEnd().split("\n")).toEqual([expect.stringContaining(`warning: ${message}`)]);
-  });
+  it.each([[["-w", "json", "get", "k", "--print-value-only"], "--print-value-only has no effect", [undefined]]])(
+    "cause a warning in %j",
+    async (argv, message, options) => {
+      const { code, stderr, calls } = await runCli(argv, { answers });
+      expect([code, calls.map(({ args }) => args[2])]).toEqual([0, options]);
+      expect(stderr.trimEnd().split("\n")).toEqual([expect.stringContaining(`warning: ${message}`)]);
+    },
+  );
 });
 
 describe("--idempotency-key", () => {

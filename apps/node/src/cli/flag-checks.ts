@@ -2,13 +2,9 @@ import type { Command } from "commander";
 import { failUsage } from "./command.ts";
 import type { Sink } from "./shell.ts";
 
-/** Flags that select data or set a condition. With two values, ignoring the first would give a wrong result. */
-const singleValued = /^(machine|id|kind|expected-epoch|idempotency-key|if-revision|.*prefix)$/;
-
 /**
  * Reports flags that would have no effect: an empty value (typically an unset shell variable), a second value for a flag
- * that takes one, and a flag that the command does not read. They are usage errors if ignoring them would give a wrong
- * result, and otherwise warnings (R28).
+ * that takes one, and a flag that the command does not read (R28).
  */
 export function checkFlags(program: Command, start: Command, stderr: Sink): void {
   const warn = (message: string): void => void stderr.write(`warning: ${message}\n`);
@@ -17,7 +13,7 @@ export function checkFlags(program: Command, start: Command, stderr: Sink): void
   // `start` validates its values itself, together with those of the environment and the configuration file, and `doctor`
   // must accept the same command line.
   const others = flattenCommands(program).filter((command) => command !== start && command.name() !== "doctor");
-  for (const command of others) checkValues(command, overridable, warn);
+  for (const command of others) checkValues(command, overridable);
   program.hook("preSubcommand", (_, command) => {
     const misplaced = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === "cli");
     const name = command.name();
@@ -37,7 +33,7 @@ function flattenCommands(command: Command): readonly Command[] {
   return [command, ...command.commands.flatMap(flattenCommands)];
 }
 
-function checkValues(command: Command, overridable: ReadonlySet<string>, warn: (message: string) => void): void {
+function checkValues(command: Command, overridable: ReadonlySet<string>): void {
   for (const option of command.options.filter(({ required }) => required)) {
     const name = option.name();
     const values = new Set<string>();
@@ -46,8 +42,7 @@ function checkValues(command: Command, overridable: ReadonlySet<string>, warn: (
       if (value === "" && !name.endsWith("prefix")) failUsage(command, `--${name} must not be empty`);
       const isList = Array.isArray(command.getOptionValue(option.attributeName()));
       if (isList || overridable.has(name) || values.has(value) || values.add(value).size !== 2) return;
-      if (singleValued.test(name)) failUsage(command, `--${name} must be given only once`);
-      warn(`--${name} is given more than once; the last value is used`);
+      failUsage(command, `--${name} must be given only once`);
     });
   }
 }

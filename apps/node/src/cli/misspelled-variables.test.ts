@@ -1,5 +1,7 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findMisspelledVariable } from "./misspelled-variables.ts";
+import { findMisspelledVariable, knownVariables } from "./misspelled-variables.ts";
 
 describe("findMisspelledVariable", () => {
   it.each([
@@ -11,6 +13,12 @@ describe("findMisspelledVariable", () => {
     ["QUORATE_INITAL_CLUSTER", "QUORATE_INITIAL_CLUSTER"],
     ["QUORATE_FROM", "QUORATE_FORM"],
     ["QUORATE_ENDPOINT", "QUORATE_ENDPOINTS"],
+    ["QUORATE_CLUSTERID", "QUORATE_CLUSTER_ID"],
+    ["QUORATE_KYE", "QUORATE_KEY"],
+    ["QUORATE_TOKENFILE", "QUORATE_TOKEN_FILE"],
+    ["QUORATE_DISCOVERY_ENABLED", "QUORATE_DISCOVERY"],
+    ["QUORAT_ENDPOINTS", "QUORATE_ENDPOINTS"],
+    ["QOURATE_TOKEN", "QUORATE_TOKEN"],
     ["quorate_data_dir", "QUORATE_DATA_DIR"],
   ])("reports %s as a misspelling of %s", (name, meant) => {
     expect(findMisspelledVariable({ [name]: "x" })).toContain(`did you mean ${meant}?`);
@@ -22,6 +30,11 @@ describe("findMisspelledVariable", () => {
     "QUORATE_SERVICE_PORT_GRPC",
     "QUORATE_PORT",
     "QUORATE_PORT_4270_TCP_ADDR",
+    "QUORATE_CLUSTER_PORT",
+    "QUORATE_CLUSTER_SERVICE_HOST",
+    "QUORATE_ENDPOINTS_PORT_4270_TCP",
+    "QUORATE_SEED",
+    "QUORATE_LOCK",
     "QUORATE_VERSION",
     "QUORATE_HOME",
     "QUORATE_NAMESPACE",
@@ -44,4 +57,14 @@ it("findMisspelledVariable accepts both names of --wait-to-join, and ignores QUO
   expect(
     findMisspelledVariable({ QUORATE_WAIT_TO_JOIN: "1", QUORATE_STANDBY: "1", QUORATE_WAIT: "5" }),
   ).toBeUndefined();
+});
+
+it("findMisspelledVariable knows every variable that the programs name", () => {
+  const apps = join(import.meta.dirname, "../../..");
+  const sources = globSync("{node,etcd}/src/**/*.ts", { cwd: apps, exclude: ["**/*.test*.ts"] });
+  const named = sources.flatMap(
+    (file) => readFileSync(join(apps, file), "utf8").match(/(?<=")QUORATE_[A-Z_]+(?=")/g) ?? [],
+  );
+  expect(named).toContain("QUORATE_CLUSTER_ID");
+  expect([...new Set(named).difference(new Set(knownVariables))]).toEqual(["QUORATE_WAIT"]);
 });

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import * as v from "valibot";
+import { findOptionsProblem } from "@quorate/primitives";
 import type { PeerAdmissionSettings } from "../net/tls/settings.ts";
 import { type FlagName, toCamelCase, tlsFlags } from "../start/settings/flags.ts";
 import { UsageError, type FlagValue } from "../start/settings/sources.ts";
@@ -68,14 +69,14 @@ export function tlsOptionsToFlags(tls: OpenTls = {}): readonly (readonly [FlagNa
     throw new UsageError(
       `\`tls\` must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${describeType(tls)}`,
     );
+  const flagByOption = Object.fromEntries(tlsFlags.map(({ name }) => [toCamelCase(name), name]));
+  const problem =
+    findOptionsProblem(tls, { ...flagByOption, peerAdmission: true }, "tls") ??
+    findOptionsProblem(tls.peerAdmission, peerAdmissionSchema.entries, "tls.peerAdmission");
+  if (problem !== undefined) throw new UsageError(problem);
   return Object.entries(tls).flatMap(([option, value]) => {
-    if (option === "peerAdmission") return [];
-    const flag = tlsFlags.find(({ name }) => toCamelCase(name) === option);
-    if (flag === undefined) {
-      const known = tlsFlags.map(({ name }) => toCamelCase(name)).join(", ");
-      throw new UsageError(`unknown option tls.${option}; the options are ${known}`);
-    }
-    return value === undefined ? [] : [[flag.name, { value, origin: `tls.${option}` }] as const];
+    const flag = flagByOption[option];
+    return flag === undefined || value === undefined ? [] : [[flag, { value, origin: `tls.${option}` }] as const];
   });
 }
 

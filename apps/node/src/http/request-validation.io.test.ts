@@ -24,7 +24,8 @@ describe("unsupported headers and query parameters", () => {
     ["DELETE", "/v1/kv/?prefix=a", "DELETE /v1/kv?prefix="],
     ["DELETE", "/v1/kv/?after=a", "DELETE /v1/kv?prefix="],
     ["GET", "/v1/machines/icbm/faq?id=1", "%3F"],
-    ["GET", "/v1/registers?prefx=a", "prefix, after, limit"],
+    ["GET", "/v1/registers?prefx=a", "did you mean prefix?"],
+    ["GET", "/v1/status?node=n2", "this route has none"],
   ] as const)("cause %s %s to be rejected with a hint", async (method, url, advice) => {
     const { request, replica } = createRestFixture();
     const response = await request(method, url);
@@ -49,13 +50,8 @@ describe("unsupported headers and query parameters", () => {
   });
 });
 
-it.each(["/v1/kv/k?_=1700000000", "/v1/machines/icbm/a?_=1", "/v1/status?pretty"])(
-  "GET %s ignores its query, with one warning",
-  async (url) => {
-    const warn = vi.fn<() => void>();
-    const { request } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
-    await request("PUT", "/v1/kv/k", { payload: "v" });
-    expect([(await request("GET", url)).status, (await request("GET", url)).status]).toEqual([200, 200]);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining("ignores its query")]]);
-  },
-);
+it.each(["/v1/kv/k?_=1700000000", "/v1/machines/icbm/a?_=1"])("GET %s accepts a cache-busting query", async (url) => {
+  const { request } = createRestFixture();
+  await request("PUT", "/v1/kv/k", { payload: "v" });
+  expect((await request("GET", url)).status).toBe(200);
+});

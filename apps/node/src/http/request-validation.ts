@@ -1,4 +1,5 @@
 import type { FastifyRequest } from "fastify";
+import { nearestName } from "@quorate/primitives";
 import { routeOf } from "./adapter.ts";
 import { isSafeMethod } from "./connection.ts";
 import { invalidRequestError } from "./problem.ts";
@@ -64,22 +65,25 @@ function checkQuery(route: Route, query: string): void {
   const isKey = route.path.endsWith("*");
   // An empty query after a key probably means that the key ends with an unescaped question mark.
   if (query === "" && !isKey) return;
-  if (route.method === "GET" && route.query === undefined) {
-    // It is harmless to ignore a cache-busting parameter, and the query of a path with no key or name that it could
-    // belong to.
-    if (/^_=\d+$/.test(query) || !/[:*]/.test(route.path)) return;
-  }
+  // A cache-busting parameter is meant to have no effect.
+  if (route.method === "GET" && route.query === undefined && /^_=\d+$/.test(query)) return;
   const names = query.split("&").map((part) => part.split("=", 1)[0] ?? "");
   const known = query === "" ? undefined : route.query;
   const unknown = known === undefined ? names[0] : names.find((name) => name !== "" && !Object.hasOwn(known, name));
   if (unknown === undefined) return;
+  const nearest = nearestName(unknown, Object.keys(known ?? {}));
   const advice = [
+    ...(nearest === undefined ? [] : [`did you mean ${nearest}?`]),
     ...(Object.hasOwn(hints, unknown)
       ? [hints[unknown]]
       : known
         ? [`supported: ${Object.keys(known).join(", ")}`]
         : []),
-    ...(known === undefined || isKey ? ["write a ? that is part of a name as %3F"] : []),
+    ...(known === undefined && !/[:*]/.test(route.path)
+      ? ["this route has none"]
+      : known === undefined || isKey
+        ? ["write a ? that is part of a name as %3F"]
+        : []),
   ];
   throw invalidRequestError(
     400,

@@ -1,4 +1,4 @@
-import { backoffMs } from "@quorate/primitives";
+import { backoffMs, checkOptions } from "@quorate/primitives";
 import { type StoreId, assert } from "@quorate/synod";
 import type { AssessedEvent } from "../assessment.ts";
 import { recordAssessment } from "./assessing.ts";
@@ -16,6 +16,7 @@ import {
   zeroCounters,
   progressOf,
 } from "./change-state.ts";
+import { checkChangeLimits, checkChangeRequest } from "./option-names.ts";
 import { type ConfigurationEntry, assertValidConfiguration, levelOf, membersOf } from "../configuration.ts";
 import { advanceEntering, enteringEffects, handleEnteringEvent } from "./enter-joint.ts";
 import { advanceJoint, beginJoint, jointEffects, handleJointEvent } from "./in-joint.ts";
@@ -58,6 +59,8 @@ interface CoordinatorOptions {
   readonly isAssessed?: boolean | undefined;
 }
 
+const coordinatorOptionNames = { self: true, ids: true, limits: true, now: true, isAssessed: true };
+
 /** Options for {@link beginChange}. */
 export interface BeginChange extends CoordinatorOptions {
   /** The latest configuration that the host has adopted. */
@@ -89,6 +92,16 @@ export interface ResumeChange extends CoordinatorOptions {
  * requested, success is still reported only after a majority confirms that it has adopted the configuration (R11).
  */
 export function beginChange(options: BeginChange): ChangeStep {
+  checkOptions(options, {
+    ...coordinatorOptionNames,
+    current: true,
+    since: true,
+    request: true,
+    cluster: true,
+    version: true,
+  });
+  checkChangeLimits(options.limits, "limits");
+  checkChangeRequest(options.request);
   return startCoordinator(options, planFirstStage(options));
 }
 
@@ -134,6 +147,8 @@ function planFirstStage(options: BeginChange): ChangeStage {
 
 /** Takes over a change that another coordinator left in a joint configuration, to finish or abort it (R9). */
 export function resumeChange(options: ResumeChange): ChangeStep {
+  checkOptions(options, { ...coordinatorOptionNames, joint: true, abort: true, allowDegraded: true });
+  checkChangeLimits(options.limits, "limits");
   const configuration = assertValidConfiguration(options.joint.configuration);
   assert(configuration.kind === "joint", "only a change in a joint configuration can be resumed");
   const link: JointEntry = { configuration, ballot: options.joint.ballot };

@@ -1,4 +1,4 @@
-import { BoundedMap, MultiMap, waitForCallback, withDeadline } from "@quorate/primitives";
+import { BoundedMap, MultiMap, waitForCallback, withDeadline, checkOptions } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
@@ -175,6 +175,7 @@ export class ReplicaIndex implements LocalIndex {
   }
 
   openWindow(options: IndexWindowOptions): IndexWindow {
+    checkOptions(options, { queue: true, group: true, entriesMax: true, onEnter: true, onLeave: true });
     const queue = options.queue.toWellFormed();
     const window: QueueWindow = new QueueWindow({
       ...options,

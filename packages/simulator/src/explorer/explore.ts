@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/primitives";
 import { assert } from "@quorate/synod";
 import { StateTable } from "./state-table.ts";
 import type { Label, System } from "./system.ts";
@@ -33,6 +34,7 @@ export interface Exploration {
  * violated. The counterexample is therefore a shortest one. Throws a TypeError if a bound is not a positive integer.
  */
 export function explore<State>(system: System<State>, bounds: Bounds): Exploration {
+  checkOptions(bounds, { statesMax: true, depthMax: true, onDepth: true });
   checkBounds(bounds);
   return new Search(system, bounds).run();
 }

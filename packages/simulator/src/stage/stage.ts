@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/primitives";
 import type { Frame, Progress } from "@quorate/replica";
 import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
 import { type ActorOptions, actorOptionsFor, createRun, limitsOf } from "../cluster.ts";
@@ -68,6 +69,7 @@ export class Stage {
 
   /** Creates a stage with a newly bootstrapped cluster, at step 0. */
   static async open(options: StageOptions): Promise<Stage> {
+    checkOptions(options, { seed: true, nodes: true, birth: true, mode: true, hasWitness: true });
     const { seed, nodes, birth, mode, hasWitness = false } = options;
     if (hasWitness && (nodes < 2 || nodes > 3))
       throw new TypeError(`a cluster with a witness must have 2 or 3 nodes, got ${nodes}`);

@@ -70,7 +70,8 @@ export class TotalsCounter {
       this.#sums.machines++;
       this.#instances.add(key.slice("machine/".length, key.indexOf("/", "machine/".length)), bytes);
     } else if (key.startsWith("time/lease/")) {
-      this.#sums.leases++;
+      // An idempotency record is stored as a lease, but is not one to its user.
+      if (!key.startsWith("time/lease/~done.")) this.#sums.leases++;
     } else if (key.startsWith("time/lock/")) {
       this.#sums.locks++;
     } else if (key.startsWith("failure/")) {

@@ -267,7 +267,7 @@ describe("member and reconfig commands", () => {
     const after = await runCli(["reconfig", "status"], {
       answers: { reconfigurationStatus: { inProgress: false, changes: [], lastEnd } },
     });
-    expect(after).toMatchObject({ stdout: idle.stdout, stderr: expect.stringContaining(lastEnd) });
+    expect(after).toMatchObject({ stdout: expect.stringMatching(`^${idle.stdout}.*${lastEnd}\n$`), stderr: "" });
     const aborted = await runCli(["reconfig", "abort"], {
       answers: { abortReconfiguration: { members: MEMBERS.members, epoch: 5 } },
     });

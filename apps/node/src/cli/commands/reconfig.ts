@@ -71,12 +71,12 @@ function statusCommand(shell: Shell): Command {
     const status = await session.client.reconfigurationStatus();
     if (session.writeOut === "json") return writeJson(shell.stdout, status);
     if (!status.inProgress) {
-      // Scripts compare the line on stdout, so additional information goes to stderr.
+      shell.stdout.write("no change is running\n");
       const last = status.changes.at(-1);
-      if (last !== undefined) shell.stderr.write(`last ${describeChange(last)}\n`);
+      if (last !== undefined) shell.stdout.write(`last ${describeChange(last)}\n`);
       else if (status.lastEnd !== undefined)
-        shell.stderr.write(`result of the last change that this node coordinated: ${status.lastEnd}\n`);
-      return void shell.stdout.write("no change is running\n");
+        shell.stdout.write(`result of the last change that this node coordinated: ${status.lastEnd}\n`);
+      return;
     }
     shell.stdout.write(
       `a change is running: ${describeProgress(status.progress ?? { phase: "JOINT", epoch: status.epoch, keysDone: 0, keysTotal: 0, bytesDone: 0 })}\n`,

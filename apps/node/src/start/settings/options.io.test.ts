@@ -209,8 +209,6 @@ describe("flag sources", () => {
   it.each<[string, (text: string) => Buffer]>([
     ["with a byte-order mark", (text) => Buffer.from(`\ufeff${text}`)],
     ["with CRLF line endings", (text) => Buffer.from(text.replaceAll(",", ",\r\n"))],
-    ["in UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
-    ["in big-endian UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
   ])("a config file is decoded correctly %s", (_, encode) => {
     const file = writeConfigFile({});
     writeFileSync(file, encode('{"name":"n1","data-dir":"/münchen 😀"}'));

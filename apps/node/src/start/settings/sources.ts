@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { readTextFile, waitForPipes } from "@quorate/client/tls";
-import { messageOf } from "@quorate/primitives";
+import { messageOf, nearestName } from "@quorate/primitives";
 import { expandHome } from "../../base/home.ts";
 import { stdioFileName } from "../../backup/files.ts";
 import { findLossyJson } from "@quorate/services/values";
@@ -98,9 +98,10 @@ function readConfigFile(file: string): Source {
   return Object.entries(content).map(([key, value]) => {
     const flag = flags.find(({ name }) => name === key);
     if (flag === undefined) {
-      throw new UsageError(
-        `--config-file ${file}: unknown key "${key}"; valid keys are ${flags.map(({ name }) => name).join(", ")}`,
-      );
+      const names = flags.map(({ name }) => name);
+      const nearest = nearestName(key, names);
+      const guess = nearest === undefined ? "" : ` (did you mean "${nearest}"?)`;
+      throw new UsageError(`--config-file ${file}: unknown key "${key}"${guess}; valid keys are ${names.join(", ")}`);
     }
     return [flag.name, { value: mapPaths(flag.name, value, toAbsolute), origin: `"${key}" in ${file}` }];
   });

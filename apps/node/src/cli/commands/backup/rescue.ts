@@ -10,7 +10,7 @@ import { createCountLine } from "../../progress.ts";
 import { addPassphraseOption } from "./inspect.ts";
 import { type OutputFlags, checkOutput, addOverwriteOption, writeOutput } from "./output-file.ts";
 import { writeBackupSummary } from "./summary.ts";
-import { readPassphrase } from "../../../backup/files.ts";
+import { readNewPassphrase } from "../../../backup/files.ts";
 
 interface RescueFlags extends OutputFlags {
   readonly out?: string;
@@ -48,7 +48,7 @@ export function rescueCommand(shell: Shell): Command {
       ]);
       out = await checkOutput(shell, out, flags);
       const line = createCountLine(shell, "rescued");
-      const passphrase = await readPassphrase(passphraseFile);
+      const passphrase = await readNewPassphrase(passphraseFile);
       const rescueOptions = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress: line.show };
       const rescued = await writeOutput(shell, out, flags, (target) => rescueToBackup(rescueOptions, target))
         .catch((error: unknown) => {

@@ -1,7 +1,7 @@
 import type { BackupFile, Client } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import type { Command } from "commander";
-import { readPassphrase } from "../../../backup/files.ts";
+import { readNewPassphrase } from "../../../backup/files.ts";
 import type { Shell } from "../../shell.ts";
 import { type CommandKind, runWithClient, defineCommand, type Session } from "../../command.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
@@ -38,7 +38,7 @@ export function saveCommand(shell: Shell): Command {
 }
 
 async function save({ client, shell, timeoutMs, writeOut }: Session, file: string, flags: OutputFlags): Promise<void> {
-  const passphrase = await readPassphrase(flags.passphraseFile);
+  const passphrase = await readNewPassphrase(flags.passphraseFile);
   const output = await checkOutput(shell, file, flags);
   const line = createCountLine(shell, "saved");
   const summary = await writeOutput(shell, output, flags, async (target, signal) => {

@@ -1,0 +1,75 @@
+import { checkChangeLimits } from "@quorate/membership/internal";
+import { type OptionNames, checkOptions } from "@quorate/primitives";
+import type { ReplicaLimits, ReplicaOptions } from "./api/replica.ts";
+import type { TransactOptions } from "./api/transaction.ts";
+
+const optionNames: OptionNames<ReplicaOptions> = {
+  node: true,
+  address: true,
+  store: true,
+  transport: true,
+  clock: true,
+  random: true,
+  limits: true,
+  observe: true,
+  failpoint: true,
+  delays: true,
+  attention: true,
+  commands: true,
+  onRelay: true,
+  changeAssessor: true,
+  watchBytesMax: true,
+  firstLevel: true,
+  foundingWaitMs: true,
+  restoresFrom: true,
+  role: true,
+  neverJoins: true,
+  beforeVoting: true,
+};
+
+const limitNames: OptionNames<ReplicaLimits> = {
+  change: true,
+  keyBytesMax: true,
+  payloadBytesMax: true,
+  payloadBytesMaxOf: true,
+  frameBytesMax: true,
+  pageBytesMax: true,
+  pageEntriesMax: true,
+  cachedRegistersBytesMax: true,
+  cachedPromisesBytesMax: true,
+  packedRegistersBytesMax: true,
+  volatilePromisesBytesMax: true,
+  conditionalAcceptsAboveMs: true,
+  waitingBytesMax: true,
+  windowEntriesMax: true,
+  listViewsBytesMax: true,
+  pendingOperationsMax: true,
+  hasPriority: true,
+  roundMs: true,
+  backoffMinMs: true,
+  backoffMaxMs: true,
+  settleMs: true,
+  watchMs: true,
+  repair: true,
+  retainedLinks: true,
+  failover: true,
+  alwaysLocks: true,
+};
+
+/** The options of `transact`. */
+export const transactOptionNames: OptionNames<TransactOptions> = {
+  onPrimary: true,
+  onKey: true,
+  shouldYield: true,
+  newKeys: true,
+};
+
+/** Throws a TypeError for an unknown option or limit of `openReplica`. */
+export function checkReplicaOptions(options: ReplicaOptions): void {
+  checkOptions(options, optionNames);
+  const { limits } = options;
+  checkOptions(limits, limitNames, "limits");
+  checkChangeLimits(limits.change, "limits.change");
+  checkOptions(limits.repair, { entriesMax: true, everyMs: true, hurryMs: true }, "limits.repair");
+  checkOptions(limits.failover, { timeoutMs: true, returnAfterMs: true, returnAfterMaxMs: true }, "limits.failover");
+}
