@@ -6,13 +6,13 @@ import {
   type StandardSchema,
   type TransitionContext,
   type TransitionStep,
-  checkOptions,
   defineMachine,
   encodeJson,
   reject,
   typed,
 } from "@quorate/machine";
 import type { AnyEventObject, AnyStateMachine, EmittedFrom, EventFromLogic, InputFrom, SnapshotFrom } from "xstate";
+import { type OptionNames, checkOptions } from "@quorate/primitives";
 import { Chart } from "./chart.ts";
 import { isAfterEvent } from "./delays.ts";
 import { type XStateDeletionOptions, resolveDeletion } from "./deletion.ts";
@@ -126,21 +126,21 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
   readonly deleteWhenDone?: boolean | XStateDeletionOptions | undefined;
 }
 
-const optionNames = [
-  "name",
-  "input",
-  "version",
-  "migrate",
-  "migrateEvent",
-  "migrateEffectInput",
-  "actions",
-  "effects",
-  "onEmit",
-  "matchInline",
-  "unhandledErrors",
-  "deleteWhenDone",
-  "history",
-];
+const optionNames: OptionNames<FromXStateOptions<AnyStateMachine>> = {
+  name: true,
+  input: true,
+  version: true,
+  migrate: true,
+  migrateEvent: true,
+  migrateEffectInput: true,
+  actions: true,
+  effects: true,
+  onEmit: true,
+  matchInline: true,
+  unhandledErrors: true,
+  deleteWhenDone: true,
+  history: true,
+};
 
 const anyValue: StandardSchema = { "~standard": { version: 1, vendor: "quorate", validate: (value) => ({ value }) } };
 
@@ -153,7 +153,7 @@ export function fromXState<Machine extends AnyStateMachine>(
   options: FromXStateOptions<Machine> = {},
 ): FromXState<Machine> {
   if (!isMachine(machine)) throw new TypeError("machine must be the result of XState's createMachine");
-  checkOptions(options, optionNames, "the options of fromXState", (meant) => meant !== "history");
+  checkOptions(options, optionNames);
   const { name = machine.id, version, migrate, migrateEvent, migrateEffectInput, onEmit } = options;
   if (migrateEvent !== undefined && typeof migrateEvent !== "function") {
     throw new TypeError(`migrateEvent must be a function, got ${typeof migrateEvent}`);

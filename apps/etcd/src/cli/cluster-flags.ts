@@ -1,5 +1,5 @@
 import { type Client, connect } from "@quorate/client";
-import { findMisspelledVariable, resolveToken } from "@quorate/node/internal";
+import { resolveToken } from "@quorate/node/internal";
 import { messageOf } from "@quorate/primitives";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { UsageError, parseBoolean } from "./flag-values.ts";
@@ -41,8 +41,6 @@ export function addClusterFlags(command: Command): Command {
 
 /** Creates a client, which connects on first use. Throws a {@link UsageError} if a flag or its file is invalid. */
 export async function connectCluster(flags: ClusterFlags): Promise<Client> {
-  const misspelled = findMisspelledVariable(process.env);
-  if (misspelled !== undefined) throw new UsageError(misspelled);
   // An empty environment variable counts as unset.
   const [ca, cert, key] = [flags.cacert, flags.cert, flags.key].map((file) => file || undefined);
   const insecureSkipVerify = flags.insecureSkipTlsVerify;
@@ -51,11 +49,12 @@ export async function connectCluster(flags: ClusterFlags): Promise<Client> {
     .split(",")
     .map((url) => url.trim());
   try {
+    const clusterId = process.env["QUORATE_CLUSTER_ID"]?.trim() || undefined;
     const discovery = flags.discovery && !/^(false|0)$/.test(process.env["QUORATE_DISCOVERY"] ?? "");
     // A token would take precedence over the certificate.
     const token =
       (await readToken(flags, process.env)) ?? (cert === undefined ? await readOwnToken(process.env) : undefined);
-    return connect({ endpoints, discovery, tls, token, allowEtcdKeys: true });
+    return connect({ endpoints, discovery, clusterId, tls, token, allowEtcdKeys: true });
   } catch (error) {
     throw new UsageError(`invalid settings for the quorate cluster: ${messageOf(error)}`, { cause: error });
   }

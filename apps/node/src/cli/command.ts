@@ -165,7 +165,9 @@ export async function runWithClient(
     client = await connectClient(shell, { endpoints, timeoutMs, discovery, clusterId, tls, token, allowEtcdKeys });
     await action({ ...options, client, token, shell });
   } catch (error) {
-    reportFailure(shell, options.writeOut, error, { ...kind, ...options, command: commandName(command), subject });
+    const lacksSafeRetry = !command.options.some((option) => option.name() === "idempotency-key");
+    const context = { ...kind, ...options, command: commandName(command), subject, lacksSafeRetry };
+    reportFailure(shell, options.writeOut, error, context);
   } finally {
     client?.close();
   }

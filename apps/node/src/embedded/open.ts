@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallOptions, Client, Health, NodeStatus } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
+import { checkOptions } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../base/log.ts";
 import { checkReady, readyMsMax, system, withCaller } from "@quorate/services/internal";
@@ -196,6 +197,7 @@ function createEmbeddedClient(
 
 /** `close` is often passed as an event listener, so an argument without a `leave` field is not an error. */
 function readLeaveOption(options: CloseOptions | undefined): boolean {
+  checkOptions(options, { leave: true });
   const leave: unknown = options?.leave ?? false;
   if (typeof leave !== "boolean") throw new TypeError(`\`leave\` must be a boolean, got ${describeType(leave)}`);
   return leave;

@@ -1,5 +1,6 @@
 import { checkTimeout, checkToken } from "@quorate/client/local";
 import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
+import { type OptionNames, findOptionsProblem } from "@quorate/primitives";
 import type { AcceptorStore } from "@quorate/synod/store";
 import type { FlagName } from "../start/settings/flags.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
@@ -121,28 +122,25 @@ const flagByOption = {
   logLevel: "log-level",
 } as const satisfies Partial<Record<keyof OpenOptions, FlagName>>;
 
-const optionsWithoutFlag: readonly (keyof OpenOptions)[] = [
-  "store",
-  "machines",
-  "tls",
-  "peersOnly",
-  "token",
-  "timeoutMs",
-  "allowEtcdKeys",
-  "log",
-  "signal",
-];
-const knownOptions: readonly string[] = [...Object.keys(flagByOption), ...optionsWithoutFlag];
+const optionNames: OptionNames<OpenOptions> = {
+  ...flagByOption,
+  store: true,
+  machines: true,
+  tls: true,
+  peersOnly: true,
+  token: true,
+  timeoutMs: true,
+  allowEtcdKeys: true,
+  log: true,
+  signal: true,
+};
 
 /** Validates the options of `open()`. Throws a {@link UsageError}. */
 export function readOpenOptions(options: OpenOptions): OpenSettings {
   if (!isOptionsObject(options))
     throw new UsageError(`options must be an object such as { name: "a" }, got ${describeType(options)}`);
-  for (const [name, value] of Object.entries(options)) {
-    if (value !== undefined && !knownOptions.includes(name)) {
-      throw new UsageError(`unknown option ${name}; the options are ${knownOptions.join(", ")}`);
-    }
-  }
+  const problem = findOptionsProblem(options, optionNames);
+  if (problem !== undefined) throw new UsageError(problem);
   const { name, peers, join, standby, listen, http, log, logLevel, timeoutMs, signal, token } = options;
   const modes = Object.entries({ peers, join, standby: standby || undefined });
   const bootstrap = modes.filter(([, mode]) => mode !== undefined);

@@ -1,5 +1,6 @@
 import { mkdir } from "node:fs/promises";
 import { resolve } from "node:path";
+import { checkOptions } from "@quorate/primitives";
 import { rescueRegisters, restoreFrom } from "@quorate/services/internal";
 import { openLevelStore } from "@quorate/store-level";
 import { systemRandom } from "@quorate/transport-grpc/system";
@@ -38,7 +39,9 @@ export interface Rescued {
  * Creates a new single-member cluster in `dir` from the directories that survived the loss of a majority, like
  * `quorate rescue` followed by a restore. Acknowledged writes may be lost. Start the node with `open`.
  */
-export async function rescue({ name, advertise, ...given }: RescueOptions): Promise<Rescued> {
+export async function rescue(given: RescueOptions): Promise<Rescued> {
+  checkOptions(given, { from: true, dir: true, name: true, advertise: true });
+  const { name, advertise } = given;
   const [from, dir] = [given.from.map((path) => expandHome(path)), expandHome(given.dir)];
   const options = readOptions(
     new Map([

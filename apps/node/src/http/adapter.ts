@@ -85,7 +85,6 @@ async function serveOperation(
   const idempotencyKey = isWrite
     ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1")
     : undefined;
-  warnOfIgnoredQuery(pipeline, route, request);
   const invoke = (changes?: Readonly<Record<string, string>>): Promise<unknown> => {
     const encodeForProxy = () => {
       const query = route.query === undefined ? {} : { ...(request.query as object), ...changes };
@@ -113,13 +112,6 @@ async function serveOperation(
   if (result === undefined || body === undefined) return await reply.send();
   if (typeof result === "string") return await reply.type(result).send(body);
   return await reply.type("application/json").send(JSON.stringify(body));
-}
-
-/** Warns about query parameters that pass validation but have no effect. */
-function warnOfIgnoredQuery(pipeline: Pipeline, route: Route, request: FastifyRequest): void {
-  if (route.query !== undefined || !route.path.startsWith("/v1/")) return;
-  if (Object.keys(request.query as object).some((name) => name !== ""))
-    pipeline.warnOfIgnored(`${formatRouteName(request)} ignores its query`);
 }
 
 function decode(route: Route, request: FastifyRequest): Decoded<Record<string, unknown>, never> {

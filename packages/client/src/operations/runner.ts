@@ -1,3 +1,4 @@
+import { withoutRetryAdvice } from "@quorate/primitives";
 import type {
   ResponseHeaderReceived,
   SessionAnswer,
@@ -12,9 +13,9 @@ import type { CallResult, Method } from "../connection/method.ts";
 import { isIdempotent, sizeOf } from "../connection/session-call.ts";
 import type { Transport } from "../connection/transport.ts";
 import { type OperationResponse, decodeHeader } from "../connection/unary-call.ts";
-import { QuorateError, createError } from "../error.ts";
+import { QuorateError, createError, withMessage } from "../error.ts";
 import { type FailureClassification, type OperationKind, classifyFailure } from "../classify-failure.ts";
-import { invalidArgument, requireSignal, requireTimeout } from "../input/validate.ts";
+import { requireSignal, requireTimeout } from "../input/validate.ts";
 import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs } from "../limits.ts";
 import type { Platform } from "../platform.ts";
 import { type ResolvedOptions, type DirectCallOwner, DirectCall } from "./direct-call.ts";
@@ -267,8 +268,6 @@ export class Runner implements DirectCallOwner, Operator {
     options: CallOptions,
     { attemptMs, onAttempt }: UnaryAttempts<Response> = {},
   ): Promise<Response> {
-    if (kind !== "read" && (options as { readonly idempotencyKey?: unknown }).idempotencyKey !== undefined)
-      return Promise.reject(invalidArgument(`the ${name} does not support the option idempotencyKey; omit it`));
     const run = (): Promise<Response> =>
       this.runCall<Response>(name, options, {
         kind,
@@ -280,7 +279,7 @@ export class Runner implements DirectCallOwner, Operator {
           return result;
         },
         header: (response) => decodeHeader(response.header),
-      });
+      }).catch(rethrowWithoutRetryAdvice);
     return isTracingEnabled() ? runInSpan(name, request as object, run) : run();
   }
 
@@ -388,7 +387,7 @@ export class Runner implements DirectCallOwner, Operator {
       attempt: (endpoint, limitMs, stop) => endpoint.stream(method, request, limitMs, stop, onMessage),
       header: () => null,
       startMsMax: this.timeoutMs,
-    });
+    }).catch(rethrowWithoutRetryAdvice);
   }
 
   /** Runs a task that is cancelled by the caller's signal or by closing the client. */
@@ -461,4 +460,10 @@ export function wrongResponseKindError(
 ): QuorateError {
   const message = `internal error: expected a ${operation.kind} response from the node, got ${answer.kind}`;
   return createError("INTERNAL", message, { outcome: kind === "read" ? "not-applied" : "unknown" });
+}
+
+/** Only the operations of a session take an idempotency key or a revision. */
+function rethrowWithoutRetryAdvice(error: unknown): never {
+  if (!(error instanceof QuorateError) || error.outcome !== "unknown") throw error;
+  throw withMessage(error, withoutRetryAdvice(error.message));
 }

@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
 import { type Clock, type FrameReceiver, type PeerConnection, type Transport, requiredProtocol } from "../api/ports.ts";
@@ -20,8 +21,9 @@ export interface MemoryNetwork {
 }
 
 /** Creates an empty in-process network. `clock.defer` schedules the deliveries. */
-export function createMemoryNetwork({ clock }: { readonly clock: Pick<Clock, "defer"> }): MemoryNetwork {
-  return new Network(clock);
+export function createMemoryNetwork(options: { readonly clock: Pick<Clock, "defer"> }): MemoryNetwork {
+  checkOptions(options, { clock: true });
+  return new Network(options.clock);
 }
 
 const versions = { protocol: requiredProtocol, localProtocol: requiredProtocol };

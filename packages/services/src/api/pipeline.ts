@@ -1,4 +1,4 @@
-import type { Wait } from "@quorate/primitives";
+import { type Wait, withoutRetryAdvice } from "@quorate/primitives";
 import { etcdKeysKey } from "@quorate/protos/codecs";
 import { type Cost, costOfInput } from "../store/admission/cost.ts";
 import type { LaneName } from "../store/admission/gate.ts";
@@ -9,11 +9,10 @@ import { type Credentials, system } from "../store/auth/caller.ts";
 import { checkEtcdKeys } from "../store/auth/etcd-keys.ts";
 import { denialReasonFor } from "../store/auth/rights.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/context.ts";
-import { type ErrorReason, type ServiceError, invalidArgument } from "../store/base/error.ts";
+import { type ErrorReason, ServiceError, invalidArgument } from "../store/base/error.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
 import { transferMsMax } from "../cluster/standby/unary.ts";
 import { isOutdated, retryAfterReload } from "../actors/deployment/retry-after-reload.ts";
-import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import { type AccessRule, type Call, type Operation, toClientError } from "./operation.ts";
 import { proxyToVoter } from "./proxied.ts";
 
@@ -37,6 +36,8 @@ interface CallerSource {
 interface Running {
   readonly call: PendingCall<never>;
   readonly cost: Cost;
+  /** Whether an idempotency key or a revision can make a retry safe. */
+  readonly hasSafeRetry: boolean;
   /** Pending until the call is answered. The replica enforces deadlines itself; this catches a handler that hangs. */
   wait?: Wait;
   permit?: Permit | undefined;
@@ -97,7 +98,8 @@ export class Pipeline {
   ): void {
     const { inFlight, deadlines, gate, clock } = this.#services;
     const cost = (operation.cost ?? costOfInput)(input);
-    const running: Running = { call, cost };
+    const hasSafeRetry = operation.acceptsIdempotencyKey ?? operation.expectsRevision ?? false;
+    const running: Running = { call, cost, hasSafeRetry };
     inFlight.begin();
     const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);
     running.wait = deadlines.add(overdueAt, this.#onOverdue, running);
@@ -123,11 +125,6 @@ export class Pipeline {
     call: Call,
   ): Promise<Output> {
     return new Promise((resolve, reject) => this.start(context, operation, input, { ...call, resolve, reject }));
-  }
-
-  /** Logs input that an adapter drops before it reaches an operation. See {@link warnAboutIgnoredInput}. */
-  warnOfIgnored(message: string): void {
-    warnAboutIgnoredInput(this.#services, message);
   }
 
   /** Fails the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
@@ -239,7 +236,9 @@ export class Pipeline {
   #reject(running: Running, thrown: unknown): void {
     const error = toClientError(this.#services, running.call.name, thrown);
     this.#finish(running, error);
-    running.call.reject(error);
+    const { reason, message, metadata, outcome } = error;
+    const fitted = running.hasSafeRetry ? message : withoutRetryAdvice(message);
+    running.call.reject(fitted === message ? error : new ServiceError(reason, fitted, metadata, outcome));
   }
 
   #finish(running: Running, error?: ServiceError): void {

@@ -77,6 +77,7 @@ export const deletePrefix: Operation<PrefixDeletion, DeletedPage> = {
 };
 
 export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compareAndSet">> = {
+  expectsRevision: true,
   permission: ({ key }) => keyPermission("write", key),
   cost: keyWriteCost,
   run: afterIntents(async (context, { key, expected, value }, call) => {

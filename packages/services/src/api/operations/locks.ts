@@ -1,4 +1,5 @@
 import type { RequestContext, Services } from "../../assembly/services.ts";
+import { invalidArgument } from "../../store/base/error.ts";
 import { keyPermission, requirePermission } from "../../store/auth/context.ts";
 import { requestDeadline } from "../../store/base/context.ts";
 import { grantLease, revokeLease } from "../../store/leases/lease.ts";
@@ -12,7 +13,6 @@ import {
   resumeLock,
 } from "../../store/locks/lock.ts";
 import { isRestricted } from "../../store/leases/permissions.ts";
-import { warnAboutIgnoredInput } from "../ignored-input.ts";
 import type { AccessRule, Operation, Service } from "../operation.ts";
 import { type Uint64, parseUint64 } from "./fields.ts";
 
@@ -47,9 +47,8 @@ export const acquireWithKeepAlive: Operation<
   timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 2 * requestTimeoutMs,
   async run(context, { name, lease: given, ttlMs, waitMs, value }, call) {
     checkLock({ name, value });
-    if (given !== undefined && ttlMs !== undefined) {
-      warnAboutIgnoredInput(context, `${call.name} ignores "ttlMs" if "lease" is given; the lease keeps its own TTL`);
-    }
+    if (given !== undefined && ttlMs !== undefined)
+      throw invalidArgument("ttl", "ttlMs cannot be combined with lease, which keeps its own TTL");
     const newLease = { id: "", ttlMs: ttlMs ?? ttlMsDefault };
     const lease = given ?? (await grantLease(context, newLease, requestDeadline(context))).id;
     const connection = { ended: call.signal ?? new AbortController().signal, isClosed: () => call.isClosed() };

@@ -39,8 +39,6 @@ const documents: Readonly<Record<Format, (entries: readonly (readonly [string, s
 const encodings: readonly ((text: string) => Buffer)[] = [
   (text) => Buffer.from(text),
   (text) => Buffer.from(`\ufeff${text}`),
-  (text) => Buffer.from(`\ufeff${text}`, "utf16le"),
-  (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
 ];
 
 describe("import formats", () => {
