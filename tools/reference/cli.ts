@@ -136,7 +136,7 @@ export function renderServerFlagsPage(): string {
     notesOf(start),
     "In a path, a leading `~` is the home directory.",
     "## Text files",
-    "Configuration files, certificates, tokens, passwords, passphrases, transactions and imports must be UTF-8, or UTF-16 with a byte order mark. A passphrase file may also hold a binary key.",
+    "Configuration files, certificates, tokens, passwords, passphrases, transactions and imports must be UTF-8, with or without a byte order mark.",
     "Each may be a pipe, such as `<(command)`. A process reads a pipe only once, so it does not reload certificates from one.",
   ]);
 }

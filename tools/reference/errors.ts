@@ -69,7 +69,7 @@ A transaction function takes no idempotency key, and reads new revisions each ti
     renderTable(["Reason", remedy], Object.entries(storeReasons).map(remedyRow)),
     "## Client errors",
     `In TypeScript, errors are instances of \`QuorateError\`; \`instanceof\` works across copies of the package.
-An unknown option is ignored with one warning. If ignoring it would give a wrong result, as with a misspelt condition, TTL or filter, the call fails with \`INVALID_ARGUMENT\`.`,
+An unknown option fails the call with \`INVALID_ARGUMENT\`, and the message names the nearest valid one.`,
     renderTable(
       ["Reason", "Exit code", remedy],
       [

@@ -53,8 +53,8 @@ function findInMembers(checker: ts.TypeChecker, type: ts.Type, prefix: string, s
 /** Searches a function, what it returns, and the members of both. */
 function findIn(checker: ts.TypeChecker, given: ts.Type, path: string, seen: Set<ts.Type>): Found {
   const type = (checker.getAwaitedType(given) ?? given).getNonNullableType();
-  // A generic type can have ever new instances as its members.
-  if (seen.has(type) || path.split(".").length > 4) return [];
+  // `checkOptions` is the check itself. A generic type can have ever new instances as its members.
+  if (path === "checkOptions" || seen.has(type) || path.split(".").length > 4) return [];
   seen.add(type);
   const found = type.getCallSignatures().flatMap((signature): Found => {
     const position = signature.parameters.findIndex((parameter) => isOptions(checker, parameter));

@@ -1,4 +1,4 @@
-import { backoffMs } from "@quorate/primitives";
+import { backoffMs, checkOptions } from "@quorate/primitives";
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { joiningMembersOf } from "./commit-rule.ts";
 import {
@@ -26,6 +26,11 @@ export interface FailoverLimits {
    * reset once both voters have been healthy for this long.
    */
   readonly returnAfterMaxMs: number;
+}
+
+/** Throws a TypeError for an unknown limit. `path` names the object. */
+export function checkFailoverLimits(limits: FailoverLimits | undefined, path: string): void {
+  checkOptions(limits, { timeoutMs: true, returnAfterMs: true, returnAfterMaxMs: true }, path);
 }
 
 /**
@@ -120,12 +125,15 @@ export function initialFailoverState(nowMs: number): FailoverState {
 }
 
 /** Returns the members that have not answered for the failover timeout. */
-export function unreachableMembersOf({ silentMs }: FailoverState, { timeoutMs }: FailoverLimits): readonly StoreId[] {
+export function unreachableMembersOf({ silentMs }: FailoverState, limits: FailoverLimits): readonly StoreId[] {
+  checkFailoverLimits(limits, "limits");
+  const { timeoutMs } = limits;
   return [...silentMs].flatMap(([store, ms]) => (ms >= timeoutMs ? [store] : []));
 }
 
 /** Advances the failover policy by one heartbeat interval, and decides whether this node must act (W8, W9). */
 export function stepFailover(before: FailoverState, input: FailoverInput, limits: FailoverLimits): FailoverStep {
+  checkFailoverLimits(limits, "limits");
   const { nowMs, self, configuration, answered } = input;
   // A node that was paused sent no heartbeats, so its pause must not count against its peers.
   const elapsedMs = Math.min(Math.max(0, nowMs - before.atMs), 2 * heartbeatMs(limits));

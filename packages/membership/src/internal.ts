@@ -37,3 +37,4 @@ export { checkExpectedEpoch } from "./plan.ts";
 export { canFailOver, majorityOfVoters, roleFields, suspendedIn, votersIn } from "./roles.ts";
 export { firstTrustedEpoch, isScanComplete, mayCopy } from "./trusted-ballots.ts";
 export { checkChangeLimits, checkChangeRequest } from "./coordinator/option-names.ts";
+export { checkFailoverLimits } from "./failover.ts";

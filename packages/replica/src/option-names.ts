@@ -1,4 +1,4 @@
-import { checkChangeLimits } from "@quorate/membership/internal";
+import { checkChangeLimits, checkFailoverLimits } from "@quorate/membership/internal";
 import { type OptionNames, checkOptions } from "@quorate/primitives";
 import type { ReplicaLimits, ReplicaOptions } from "./api/replica.ts";
 import type { TransactOptions } from "./api/transaction.ts";
@@ -71,5 +71,5 @@ export function checkReplicaOptions(options: ReplicaOptions): void {
   checkOptions(limits, limitNames, "limits");
   checkChangeLimits(limits.change, "limits.change");
   checkOptions(limits.repair, { entriesMax: true, everyMs: true, hurryMs: true }, "limits.repair");
-  checkOptions(limits.failover, { timeoutMs: true, returnAfterMs: true, returnAfterMaxMs: true }, "limits.failover");
+  checkFailoverLimits(limits.failover, "limits.failover");
 }

@@ -34,7 +34,7 @@ describe("the check for flags that would give a wrong result if ignored", () => 
 
 it("rejects a second value of a flag", async () => {
   const { code, stderr, calls } = await runCli(["put", "k", "v", "--ttl", "5s", "--ttl", "6s"], { answers: {} });
-  expect({ code, calls }).toEqual({ code: 2, calls: [] });
+  expect({ code, calls }).toEqual({ code: 64, calls: [] });
   expect(stderr).toContain("--ttl must be given only once");
 });
 

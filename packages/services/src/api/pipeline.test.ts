@@ -1,4 +1,6 @@
+import { unknownOutcomeAdvice } from "@quorate/primitives";
 import { describe, expect, it, vi } from "vitest";
+import { ServiceError } from "../store/base/error.ts";
 import { nothing, withCaller } from "../store/auth/context.ts";
 import { costOfWrite } from "../store/admission/cost.ts";
 import { busyLanes, planWith } from "../store/admission/gate.test-support.ts";
@@ -54,6 +56,14 @@ describe("Pipeline", () => {
     });
     await expect(pipeline.invoke(node, operation, {}, call())).rejects.toMatchObject({ reason: "INTERNAL" });
     expect([node.inFlight.count, isMemoryFree()]).toEqual([0, true]);
+  });
+
+  it("advises an idempotency key only for an operation that accepts one", async () => {
+    const { node, pipeline, run, operation, call } = setUp();
+    run.mockRejectedValue(new ServiceError("OUTCOME_UNKNOWN", `no quorum; ${unknownOutcomeAdvice}`, {}, "unknown"));
+    await expect(pipeline.invoke(node, operation, {}, call())).rejects.toThrow(/apply it twice$/);
+    const accepting = { ...operation, acceptsIdempotencyKey: true } as const;
+    await expect(pipeline.invoke(node, accepting, {}, call())).rejects.toThrow("the same idempotency key");
   });
 
   it("passes an idempotency key only to an operation that accepts one", async () => {

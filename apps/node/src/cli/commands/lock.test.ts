@@ -60,11 +60,11 @@ describe("quorate lock", () => {
     expect((await runCli(["lock", "job", "--foreground"])).code).toBe(64);
   });
 
-  it.each([["me"], ["--ttl", "5s"]])("elect --listen ignores %s with a warning", async (...words) => {
+  it.each([["me"], ["--ttl", "5s"]])("elect --listen rejects %s", async (...words) => {
     const connect = () => ({ election: () => ({ observe: () => [] }), close: () => {} }) as unknown as Client;
     expect(await runCli(["elect", "job", "--listen", ...words], { connect })).toMatchObject({
-      code: 0,
-      stderr: "warning: a proposal and --ttl have no effect with --listen\n",
+      code: 64,
+      stderr: expect.stringContaining("takes neither a proposal nor --ttl"),
     });
   });
 

@@ -81,7 +81,7 @@ export function electCommand(shell: Shell): Command {
     .action(async (name: string, proposal: string, flags: Flags & { readonly listen?: true }) => {
       const { ttl: ttlMs = ttlMsDefault, listen } = flags;
       if (listen === true && (proposal !== "" || flags.ttl !== undefined)) {
-        shell.stderr.write("warning: a proposal and --ttl have no effect with --listen\n");
+        failUsage(command, "--listen only observes the election, so it takes neither a proposal nor --ttl");
       }
       await runWithClient(command, shell, listen === true ? READ : WAIT, `election ${name}`, async (session) => {
         const { client, timeoutMs } = session;

@@ -68,6 +68,7 @@ describe("/v1/locks", () => {
     ["/v1/locks/a/acquire", { waitMs: -1 }],
     ["/v1/locks/a/acquire", { ttl: "10s" }],
     ["/v1/locks/a/acquire", { ttlMs: "10" }],
+    ["/v1/locks/a/acquire", { ttlMs: 5_000, lease: "l" }],
     ["/v1/locks/a/release", {}],
     ["/v1/leases", {}],
     ["/v1/leases", { ttlMs: 5 }],
