@@ -10,6 +10,7 @@ import { busyTransfers } from "./busy-transfers.ts";
 import { adminService } from "./admin.ts";
 import { admission } from "./admission.ts";
 import { budgets } from "./budgets.ts";
+import { input } from "./input.ts";
 import { changeHealth } from "./change-health.ts";
 import { chosenValues } from "./chosen-values.ts";
 import { clientFaults } from "./client-faults.ts";
@@ -90,6 +91,7 @@ export const mutants: readonly Mutant[] = [
   ...newcomers,
   ...admission,
   ...budgets,
+  ...input,
   ...changeHealth,
   ...adminService,
   ...levels,
