@@ -26,7 +26,7 @@ export function renderOptionTakers(): string {
   );
   const checker = program.getTypeChecker();
   const seen = new Set<ts.Type>();
-  const lines = modules
+  const lines: readonly string[] = modules
     .toSorted(([, a], [, b]) => (a < b ? -1 : 1))
     .flatMap(([file, specifier]) => {
       const source = program.getSourceFile(file);

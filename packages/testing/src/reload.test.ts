@@ -29,7 +29,7 @@ function ledger(version: number, changes: object = {}): AnyMachine {
 }
 
 async function start(machines = [ledger(1)]) {
-  const options = resolveClusterOptions({ machines, nodes: 3, log }, []);
+  const options = resolveClusterOptions({ machines, nodes: 3, log });
   const world = new World({ ...options, seed: 1, latencyMs: 0, isDeterministic: false });
   const cluster = await startCluster(world);
   onTestFinished(() => cluster.close());

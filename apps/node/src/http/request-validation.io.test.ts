@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { notAppliedProblem, createRestFixture } from "./rest.test-support.ts";
 
 describe("unsupported headers and query parameters", () => {
