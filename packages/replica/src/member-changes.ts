@@ -13,7 +13,8 @@ export async function addMember(
   options: { readonly node: string; readonly address: string; readonly role?: "voter" | "witness" },
   deadline: number,
 ): Promise<ConfigurationEntry> {
-  checkOptions(options, { node: true, address: true, role: true });
+  // The result of `serveReplica` describes a member too, and its other fields are not options.
+  if (!Object.hasOwn(options, "replica")) checkOptions(options, { node: true, address: true, role: true });
   const { node, address, role } = options;
   return await changeMembers(replica, deadline, (members) => {
     const existing = members.find((member) => member.node === node || member.address === address);

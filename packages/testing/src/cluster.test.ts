@@ -217,7 +217,7 @@ it("a test cluster rejects pending and later calls after it is closed", async ()
 it("a test cluster rejects invalid arguments with a message that explains the problem", async () => {
   const expectInvalid = (options: object, message: string) =>
     expect(testCluster({ machines: [], ...options })).rejects.toThrow(message);
-  await expectInvalid({ node: 3 }, 'unknown option "node"');
+  await expectInvalid({ node: 3 }, "unknown option node (did you mean nodes?)");
   await expectInvalid({ nodes: 0 }, "nodes must be an integer between 1 and 7, got 0");
   await expectInvalid({ seed: 1.5 }, "seed must be a non-negative integer, got 1.5");
   await expectInvalid({ machines: ["timer"] }, "machines[0] must be a result of defineMachine, got 'timer'");

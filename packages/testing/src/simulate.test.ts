@@ -92,9 +92,12 @@ it("simulate rejects invalid options", async () => {
     expect(simulate({ machines: [], scenario() {}, invariant() {}, ...options })).rejects.toThrow(message);
   await expectInvalid({ seeds: 0 }, "seeds must be a positive count");
   await expectInvalid({ seeds: [] }, "seeds must be a positive count");
-  await expectInvalid({ seed: 1 }, 'unknown option "seed"');
+  await expectInvalid({ seed: 1 }, "unknown option seed (did you mean seeds?)");
   await expectInvalid({ faults: ["fire"] }, "faults must be an array of node-crash");
   await expectInvalid({ invariant: undefined }, "invariant must be a function, got undefined");
   vi.stubEnv("QUORATE_SEED", "x");
   await expectInvalid({}, "QUORATE_SEED must be a non-negative integer, got 'x'");
+  vi.stubEnv("QUORATE_SEEDS", "1000");
+  await expectInvalid({}, "did you mean QUORATE_SEED?");
+  vi.unstubAllEnvs();
 });

@@ -155,7 +155,7 @@ describe("an embedded node", () => {
     await expect(openTestNode("b", { listen: "http://0.0.0.0:0" })).rejects.toThrow(
       /^listening on a non-loopback address requires TLS .* or insecure/,
     );
-    await expect(openTestNode("b", { nam: "b" } as object)).rejects.toThrow(/^unknown option nam;/);
+    await expect(openTestNode("b", { nam: "b" } as object)).rejects.toThrow(/^unknown option nam .did you mean name/);
     await expect(openTestNode("b", { signal: {} as AbortSignal })).rejects.toThrow(/`signal` must be an AbortSignal/);
     await expect(openTestNode("b", { join: [node.url], standby: true })).rejects.toThrow(
       "join and standby cannot be combined",

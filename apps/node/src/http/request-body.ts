@@ -1,3 +1,4 @@
+import { nearestName } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/contract";
 import { invalidArgument, parseJson } from "@quorate/services/internal";
 import * as v from "valibot";
@@ -42,7 +43,10 @@ export function defineJsonBody<Fields extends v.ObjectEntries>(
     const [issue] = parsed.issues;
     // Every interface reports a TTL that is out of range under the field `ttl`.
     const field = issue.path?.[0].key === "ttlMs" && issue.type.endsWith("_value") ? "ttl" : "body";
-    throw invalidArgument(field, `${describeIssue(issue)}; example: ${JSON.stringify(example)}`);
+    const isUnknown = issue.expected === "never" && issue.path?.length === 1;
+    const nearest = isUnknown ? nearestName(String(issue.input), Object.keys(fields)) : undefined;
+    const guess = nearest === undefined ? "" : ` (did you mean "${nearest}"?)`;
+    throw invalidArgument(field, `${describeIssue(issue)}${guess}; example: ${JSON.stringify(example)}`);
   };
   return { json: { schema, example }, read };
 }

@@ -35,7 +35,7 @@ describe("model checking of the register protocol", () => {
 
   it.each(["S2 two rounds", "S4 abandoned", "W delete"])("visits every reachable state of the scope %s", (name) => {
     const scope = findScope(name);
-    expect(explore(scope.system(shippedCore), { ...scope, depthMax }).ended).toBe("fixpoint");
+    expect(explore(scope.system(shippedCore), { statesMax: scope.statesMax, depthMax }).ended).toBe("fixpoint");
   });
 });
 
@@ -53,7 +53,7 @@ describe("model checking of the register protocol with a witness", () => {
     "%s detects a catch-up that acknowledges copies without storing them",
     (name) => {
       const scope = findScope(name);
-      const { violation } = explore(scope.system(dropsCopies), { ...scope, depthMax });
+      const { violation } = explore(scope.system(dropsCopies), { statesMax: scope.statesMax, depthMax });
       expect(violation?.reason).toMatch(/the later does not continue from the earlier/);
     },
   );
@@ -73,7 +73,7 @@ describe("model checking with one safety rule removed", () => {
 
   it.each(cases)("finds counterexample %s (%s)", async (file, what, core, name) => {
     const scope = findScope(name);
-    const { violation, states } = explore(scope.system(core), { ...scope, depthMax });
+    const { violation, states } = explore(scope.system(core), { statesMax: scope.statesMax, depthMax });
     if (violation === undefined) throw new Error(`${name}: nothing found in ${states} states`);
     const text = `${what}\n${scope.name}\n\n${violation.reason}\n\n${violation.steps.join("\n")}\n`;
     await expect(text).toMatchFileSnapshot(`scripts/${file}.txt`);

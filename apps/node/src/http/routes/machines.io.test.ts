@@ -76,7 +76,7 @@ describe("the REST API for state machines", () => {
     [[], '"transition" is required'],
     [5, "JSON object, got 5"],
     [{ transition: 5 }, '"transition" must be a string, got 5'],
-    [{ transition: "sign", inputs: {} }, '"inputs" is not a known field'],
+    [{ transition: "sign", inputs: {} }, '"inputs" is not a known field (did you mean "input"?)'],
   ])("explains what is wrong with the body %j", async (body, detail) => {
     const { problem } = await createRestFixture().request("POST", "/v1/machines/icbm/a/execute", execute(body));
     expect(problem?.["detail"]).toContain(detail);

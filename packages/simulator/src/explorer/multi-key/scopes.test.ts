@@ -13,7 +13,7 @@ describe("model checking of transactions in one accept", () => {
   const large = multiKeyScopes.filter((scope) => scope.statesMax > statesMax);
 
   it.each(small)("visits every state of the scope $name, and finds no violation", (scope) => {
-    const found = explore(multiKeySystem(scope), { ...scope, depthMax });
+    const found = explore(multiKeySystem(scope), { statesMax: scope.statesMax, depthMax });
     expect(found).toMatchObject({ ended: "fixpoint", violation: undefined });
   });
 
