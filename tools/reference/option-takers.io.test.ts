@@ -73,9 +73,10 @@ it("the report has the functions of the client, of what it returns, and of the o
 it.each(takers)("R28: %s %s rejects an unknown option", async (specifier, path, position) => {
   const call = await resolve(specifier, path);
   const args = leading.get(path) ?? Array.from({ length: position }, () => "a");
-  const outcome = Promise.try(call, ...args, { noSuchOption: 1 }).then((result) =>
-    // An iterator checks its options when it is first read.
-    Reflect.get(Object(result), Symbol.asyncIterator)?.call(result).next(),
+  const outcome = Promise.try(call, ...args, { noSuchOption: 1 }).then(
+    (result) =>
+      // An iterator checks its options when it is first read, and a followed map reports them through `ready`.
+      Reflect.get(Object(result), "ready") ?? Reflect.get(Object(result), Symbol.asyncIterator)?.call(result).next(),
   );
-  await expect(outcome).rejects.toThrow("unknown option noSuchOption");
+  await expect(outcome).rejects.toThrow(/unknown option (limits\.)?noSuchOption/);
 });

@@ -144,8 +144,8 @@ export function createInstancesApi(runner: Runner): Instances {
     pause: repairInstance("pause", "Pause"),
     resume: repairInstance("resume", "Resume"),
     async replaceState(machine, id, state, options) {
-      const ifRevision = requireText("ifRevision", options?.ifRevision);
       requireOptions(options, { ifRevision: true });
+      const ifRevision = requireText("ifRevision", options?.ifRevision);
       if (state === undefined) throw invalidArgument("state must be JSON-serializable, got undefined");
       const request = { ...requireInstance(nameOf(machine), id), stateJson: encodeInput(state, "state"), ifRevision };
       return await write("replaceState", rpcs.ReplaceState, request, options);
@@ -154,8 +154,8 @@ export function createInstancesApi(runner: Runner): Instances {
 }
 
 async function* listInstances(runner: Runner, options: ListInstancesOptions): AsyncGenerator<ListedInstance, void> {
-  const condition = requireText("condition", options?.condition);
   requireOptions(options, { condition: true, machine: true, limit: true });
+  const condition = requireText("condition", options?.condition);
   const { limit = Number.POSITIVE_INFINITY } = options;
   requireLimit(limit);
   const machine = options.machine === undefined ? "" : requireText("machine name", nameOf(options.machine));

@@ -272,11 +272,11 @@ export function defineMachine<State, Schemas, Transitions, Empty = NoKeys>(
 ): Defined<Transitions> extends infer Final extends AnyTransitions ? MachineDefinition<State, Final> : never {
   const given: unknown = options;
   if (!isRecord(given)) throw new TypeError("defineMachine requires an options object: { name, initial, transitions }");
-  const name = checkName("a machine name", given["name"]);
-  const owner = `state machine ${JSON.stringify(name)}`;
   // A definition may be spread into the options of another, which brings its `kind` along.
   const fields = given["kind"] === "quorate-machine" ? { ...given, kind: undefined } : given;
+  const owner = `state machine ${describeValue(given["name"] ?? "")}`;
   checkOptions(fields, Object.keys(optionNames), owner);
+  const name = checkName("a machine name", given["name"]);
   const machine: AnyMachine = {
     kind: "quorate-machine",
     name,

@@ -174,12 +174,12 @@ it("fromXState exposes only the send and start transitions to clients", () => {
 });
 
 it("fromXState rejects invalid options", () => {
-  expect(() => fromXState(light, { inputs: 1 } as never)).toThrow('did you mean "input"?');
+  expect(() => fromXState(light, { inputs: 1 } as never)).toThrow("did you mean input?");
   expect(() => fromXState(light, { actions: "run" } as never)).toThrow('actions must be "worker" or "return"');
   expect(() => fromXState(light, { onEmit: true } as never)).toThrow("onEmit must be a function");
   expect(() => fromXState(light, { effects: 5 } as never)).toThrow("effects must be an object or a function");
   expect(() => fromXState(light, { actions: "worker", effects: { retryError: true } } as never)).toThrow(
-    '"retryErrors"',
+    "did you mean effects.retryErrors?",
   );
 });
 
@@ -236,7 +236,7 @@ it.each([
   [{ retryErrors: "no" }, 'effects.retryErrors must be a boolean, got "no"'],
   [() => 5_000, "effects must be an object or a function that returns one, got 5000"],
   [[], "effects must be an object or a function that returns one, got []"],
-  [{ timeoutms: 1 }, 'did you mean "timeoutMs"?'],
+  [{ timeoutms: 1 }, "did you mean effects.timeoutMs?"],
   [{ timeoutMs: 0 }, "effects.timeoutMs must be between 1 and 86400000 (24h), got 0"],
   [() => ({ timeoutMs: "5s" }), 'effects.timeoutMs must be between 1 and 86400000 (24h), got "5s"'],
   [{ retry: 3 }, "effects.retry must be an object { attempts, delayMs, maxDelayMs }, got 3"],

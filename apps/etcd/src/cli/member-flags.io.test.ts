@@ -62,10 +62,10 @@ it("has etcd's defaults", async () => {
 it("prefers flags to variables, and warns about whatever has no effect", async () => {
   const { flags, warnings } = await read(
     "-name a --pre-vote --snapshot-count 5 --auto-tls=F --quota-backend-bytes=8589934592",
-    { ETCD_NAME: "b", ETCD_AUTH_TOKEN_TTL: "7", ETCD_NAEM: "c", ETCD_CERT_FILE: "" },
+    { ETCD_NAME: "b", ETCD_AUTH_TOKEN_TTL: "7", ETCD_VERSION: "c", ETCD_CERT_FILE: "" },
   );
   expect(flags).toMatchObject({ name: "a", authTokenTtl: 7, quotaBackendBytes: 2 ** 32 });
-  for (const part of ["ETCD_NAME", "ETCD_NAEM", "--pre-vote, --snapshot-count", "lowering"])
+  for (const part of ["ETCD_NAME", "ETCD_VERSION", "--pre-vote, --snapshot-count", "lowering"])
     expect(warnings).toContain(part);
 });
 
@@ -112,10 +112,11 @@ it.each([
   ["---\n---\ndata-dir: d", "several YAML documents"],
   ["name: a\nstorage: /data", "is an unknown setting"],
   ["name: a\nmember: { data-dir: d }", "is an unknown setting"],
-  ["client-transport-security: { trusted: a }", "unknown security setting"],
+  ["client-transport-security: { trusted: a }", "did you mean trusted-ca-file?"],
+  ["client-transport-security: { mode: a }", "unknown security setting"],
   ["client-transport-securty: { cert-file: a }", "unknown section with security settings"],
   ["data-dir: { path: a }", "got a mapping"],
-  ["name: a\n---\nclient-transport-security: { cert-file: a }", "only the first YAML document"],
+  ["name: a\n---\nclient-transport-security: { cert-file: a }", "several YAML documents"],
   ["max-txn-ops: 1.5", "must be an integer"],
   ["peer-transport-security: { allowed-hostname: a }", "is not supported"],
   ["max-txn-ops: many", /max-txn-ops in .* "many"/],
