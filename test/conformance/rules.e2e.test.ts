@@ -294,10 +294,12 @@ const lateWriteRules: readonly Rule[] = [
     except: ["client", "gRPC", "session", "REST", "embedded"],
     async check({ openWith, operator, cluster, id, url }) {
       const [file, relay] = [join(cluster.directory, id), await startHoldingRelay(url, "imported")];
-      writeFileSync(
-        file,
-        ["a", "b"].map((name) => `${JSON.stringify({ key: id + name, value: "imported" })}\n`).join(""),
-      );
+      // The import first probes the limit with its largest value, which the relay must pass.
+      const entries = [
+        { key: `${id}a`, value: "the largest value" },
+        { key: `${id}b`, value: "imported" },
+      ];
+      writeFileSync(file, entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
       await openWith({ url: relay.url }).import!(file);
       for (const name of ["a", "b"]) await operator.put(id + name, "newer");
       await relay.release();
