@@ -1,4 +1,4 @@
-import type { AnyHandlers, AnyMachine, EffectHandler, MigrateInput } from "@quorate/machine";
+import type { AnyMachine, EffectHandler, MigrateInput } from "@quorate/machine";
 import {
   describeValue,
   invalidArgument,
@@ -76,7 +76,7 @@ export function parseWorkSettings(
   const version = options.version ?? (defined && (defined.version ?? 1));
   return {
     machine,
-    handlers: mergeHandlers(machine, defined?.handlers, given),
+    handlers: mergeHandlers(machine, defined, given),
     version: version === undefined ? 0 : requireRange("version", version, 1, Number.MAX_SAFE_INTEGER),
     migrations: new Map(Object.entries(defined?.migrateEffectInput ?? {})),
     concurrency: requireRange("concurrency", concurrency, 1, countMax),
@@ -86,16 +86,24 @@ export function parseWorkSettings(
   };
 }
 
-function mergeHandlers(machine: string, defaults: AnyHandlers | undefined, given: unknown): WorkSettings["handlers"] {
+/** An adapter, such as `@quorate/xstate`, lists the handlers that no effect would call under this key, with advice. */
+const idleHandlersKey = Symbol.for("quorate.idleHandlers");
+
+type Defined = Pick<AnyMachine, "handlers"> & { readonly [idleHandlersKey]?: ReadonlyMap<string, string> };
+
+function mergeHandlers(machine: string, defined: Defined | undefined, given: unknown): WorkSettings["handlers"] {
   if (Object.prototype.toString.call(given) !== "[object Object]") {
     throw invalidArgument(`handlers must be an object of functions, got ${typeName(given)}`);
   }
-  const handlers = new Map(Object.entries(defaults ?? {}));
+  const handlers = new Map(Object.entries(defined?.handlers ?? {}));
   for (const [type, handler] of Object.entries(given as object) as [string, unknown][]) {
     if (handler === undefined) continue;
     if (typeof handler !== "function") {
       throw invalidArgument(`the handler for ${JSON.stringify(type)} must be a function, got ${typeName(handler)}`);
     }
+    const advice = defined?.[idleHandlersKey]?.get(type);
+    if (advice !== undefined)
+      throw invalidArgument(`the handler for ${JSON.stringify(type)} would never run; ${advice}`);
     handlers.set(requireText("effect type", type), handler.bind(given) as EffectHandler);
   }
   if (handlers.size === 0) throw invalidArgument(`a worker needs a handler, and state machine ${machine} defines none`);
