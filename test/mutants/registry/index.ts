@@ -22,6 +22,7 @@ import { copies } from "./copies.ts";
 import { slowLinks } from "./slow-links.ts";
 import { snapshots } from "./snapshots.ts";
 import { deployments } from "./deployments.ts";
+import { dueAlarms } from "./due-alarms.ts";
 import { dueTimes } from "./due-times.ts";
 import { durability } from "./durability.ts";
 import { effectLimits } from "./effect-limits.ts";
@@ -134,6 +135,7 @@ export const mutants: readonly Mutant[] = [
   ...time,
   ...locks,
   ...ttl,
+  ...dueAlarms,
   ...dueTimes,
   ...lateVotes,
   ...conditionalAccepts,
