@@ -11,6 +11,7 @@ import {
   log,
   raise,
   setup,
+  spawnChild,
 } from "xstate";
 import { HostedInstance } from "./hosted.test-support.ts";
 import { TestEnvironment, expectSameWithWorker } from "./world.test-support.ts";
@@ -109,14 +110,28 @@ describe("default handling of XState actions", () => {
   const actions = ["ship", "unimplemented", notify, log("sent"), emit({ type: "went" })] as never;
   const shipping = setup({ actions: { ship: () => undefined }, actors: { load: fromPromise(async () => 1) } });
 
-  it("returns the named actions of a machine without invoke", () => {
-    const instance = new HostedInstance(fromXState(shipping.createMachine({ on: { GO: { actions } } }))).run(
-      "send",
-      go,
-    );
-    const types = instance.actions.map(({ type }) => type);
-    expect(types).toEqual(["ship", "unimplemented", "xstate.log", "xstate.emit"]);
-    expect(instance.effects.size).toBe(1);
+  it("leaves the implemented actions of a machine without invoke to a worker", () => {
+    const machine = shipping.createMachine({ on: { GO: { actions } } });
+    const instance = new HostedInstance(fromXState(machine)).run("send", go);
+    expect(instance.actions.map(({ type }) => type)).toEqual(["unimplemented", "xstate.emit"]);
+    expect([...instance.effects.values()].map(({ type }) => type)).toEqual([
+      "action:ship",
+      "xstate.inline",
+      "xstate.log",
+    ]);
+  });
+
+  it("leaves the named action of a spawned child to a worker", () => {
+    const child = setup({ actions: { ship: () => undefined } }).createMachine({ entry: "ship" });
+    const machine = setup({ actors: { child } }).createMachine({ on: { GO: { actions: spawnChild("child") } } });
+    const instance = new HostedInstance(fromXState(machine)).run("send", go);
+    expect([...instance.effects.values()].map(({ type }) => type)).toEqual(["child>action:ship"]);
+  });
+
+  it("needs no worker for a machine that implements no action", () => {
+    const machine = createMachine({ on: { GO: { actions: ["unimplemented", log("sent")] } } });
+    const instance = new HostedInstance(fromXState(machine)).run("send", go);
+    expect([instance.actions.length, instance.effects.size]).toEqual([2, 0]);
   });
 
   it("returns only the actions that no worker runs for a machine with invoke", () => {

@@ -146,7 +146,12 @@ export class Chart {
   /** The effect type of an action that XState chose, or undefined for a function that was created at run time. */
   actionType(name: string, action: unknown): string | undefined {
     const isNamed = this.machine.implementations.actions[name] === action;
-    return isNamed ? this.#effectType(`action:${name}`) : this.#actionTypes.get(action);
+    return isNamed ? this.namedActionType(name) : this.#actionTypes.get(action);
+  }
+
+  /** The effect type of a named action. */
+  namedActionType(name: string): string {
+    return this.#effectType(`action:${name}`);
   }
 
   /** The implementation of an action in the definition, if it has one. */

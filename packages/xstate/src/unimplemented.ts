@@ -1,3 +1,4 @@
+import type { AnyHandlers } from "@quorate/machine";
 import type { AnyStateNode, AnyTransitionDefinition } from "xstate";
 import { type Chart, actionLists } from "./chart.ts";
 import { unsupportedError } from "./unsupported.ts";
@@ -20,11 +21,34 @@ export function requireImplementations(charts: Iterable<Chart>): void {
   for (const chart of charts) {
     for (const [action, node] of actionsWithoutCaller(chart)) {
       if (chart.resolveAction(action) !== undefined) continue;
-      const name = typeof action === "string" ? action : (action as { readonly type: string }).type;
-      names.add(`${JSON.stringify(name)} in ${node.id}`);
+      names.add(`${JSON.stringify(nameOf(action))} in ${node.id}`);
     }
   }
   if (names.size > 0) throw unimplementedError([...names]);
+}
+
+/**
+ * The handlers that a worker might be given for a named action, but that no effect would call. Each has the advice with
+ * which `client.work` refuses it.
+ */
+export function findIdleHandlers(root: Chart, handlers: AnyHandlers): ReadonlyMap<string, string> {
+  const idle = new Map<string, string>();
+  for (const chart of root.reachableCharts()) {
+    const listed = chart.nodes.flatMap((node) => actionLists(node).flatMap(([, actions]) => actions));
+    const named = listed.filter((action) => typeof action !== "function").map(nameOf);
+    for (const name of [...named, ...Object.keys(chart.machine.implementations.actions)]) {
+      const type = chart.namedActionType(name);
+      const advice = chart.actions.has(type)
+        ? `name it ${JSON.stringify(type)} to replace the action`
+        : `implement the action ${JSON.stringify(name)} in setup({ actions }) or machine.provide({ actions }), for the nodes too`;
+      for (const key of [name, type]) if (!Object.hasOwn(handlers, key)) idle.set(key, advice);
+    }
+  }
+  return idle;
+}
+
+function nameOf(action: unknown): string {
+  return typeof action === "string" ? action : (action as { readonly type: string }).type;
 }
 
 /** The actions that can run after a delay or the result of an actor, with their states. */

@@ -22,7 +22,7 @@ import { type Step, createStep, previewContext } from "./step.ts";
 import { createChecker } from "./stored-check.ts";
 import type { StoredSystem, System } from "./system.ts";
 import type { PendingTimers } from "./timers.ts";
-import { requireImplementations } from "./unimplemented.ts";
+import { findIdleHandlers, requireImplementations } from "./unimplemented.ts";
 import { isMachine, isUnsupported } from "./unsupported.ts";
 import { type Policy, type SentAction, type XStateEffectOptions, resolveEffectOptions } from "./work.ts";
 
@@ -97,8 +97,7 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
   readonly input?: InputFrom<Machine> | undefined;
   /**
    * Whether `client.work` runs the named actions of a client's event, or the caller receives them in `output.actions`.
-   * A worker always runs inline actions, and those that follow a delay, a result or a message. Default: "worker" if the
-   * machine has an `invoke`; otherwise "return".
+   * A worker always runs inline actions, and those that follow a delay, a result or a message. Default: "worker".
    */
   readonly actions?: "worker" | "return" | undefined;
   /** Timeouts, retries and limits for all promise actors and actions, or a function from an effect type to them. */
@@ -142,6 +141,9 @@ const optionNames: OptionNames<FromXStateOptions<AnyStateMachine>> = {
   history: true,
 };
 
+/** `client.work` refuses the handlers that a definition lists under this key. */
+const idleHandlersKey = Symbol.for("quorate.idleHandlers");
+
 const anyValue: StandardSchema = { "~standard": { version: 1, vendor: "quorate", validate: (value) => ({ value }) } };
 
 /**
@@ -164,7 +166,7 @@ export function fromXState<Machine extends AnyStateMachine>(
   const handlers = buildHandlers(chart, policy, onEmit);
   const step = createStep(chart, policy, name, options.input);
   const { initial, problem } = computeInitialState(machine, step, options.input !== undefined);
-  return defineMachine({
+  const definition = defineMachine({
     ...(version === undefined ? {} : { version }),
     ...(migrate === undefined ? {} : { migrate: preserveBookkeeping(migrate) }),
     handlers,
@@ -174,6 +176,7 @@ export function fromXState<Machine extends AnyStateMachine>(
     initial,
     transitions: createTransitions(step, policy, problem, migrateEvent),
   } as never) as FromXState<Machine>;
+  return Object.freeze({ ...definition, [idleHandlersKey]: findIdleHandlers(chart, handlers) });
 }
 
 /**
@@ -219,12 +222,13 @@ function resolvePolicy(chart: Chart, options: FromXStateOptions<AnyStateMachine>
   if (onEmit !== undefined && typeof onEmit !== "function") {
     throw new TypeError(`onEmit must be a function, got ${typeof onEmit}`);
   }
-  const runsActions = actions === undefined ? chart.invokes : actions === "worker";
+  const hasCustomActions = [...chart.reachableCharts()].some(({ actions }) => actions.size > 0);
+  // A machine whose only actions are `log` and `emit` needs no worker by default.
+  const runsActions = actions === undefined ? chart.invokes || hasCustomActions : actions === "worker";
   return {
     runsActions,
     runsEmit: onEmit !== undefined,
-    hasActions:
-      runsActions || onEmit !== undefined || [...chart.reachableCharts()].some(({ actions }) => actions.size > 0),
+    hasActions: runsActions || onEmit !== undefined || hasCustomActions,
     optionsOf: resolveEffectOptions(effects),
     inline: new InlineCode(chart),
     matchesSource: matchInline === "source",
