@@ -24,6 +24,7 @@ import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
 import { type Version, paymentMachines } from "./payments.ts";
+import { auction } from "./workloads/deadlines.ts";
 import { journal } from "./workloads/repairs.ts";
 import { workflow } from "./workloads/results.ts";
 import { throttled } from "./workloads/effect-limits.ts";
@@ -86,6 +87,7 @@ export class Nodes {
       const machines = [
         account,
         article,
+        auction,
         journal,
         metronome,
         order,

@@ -25,6 +25,7 @@ import {
 import { restoreRegisters } from "./restore.ts";
 import { ActorWorkload, type ShopBackup, hasShopWorkload } from "./workloads/actors.ts";
 import { checkContention } from "./workloads/contention.ts";
+import { DeadlineWorkload, hasDeadlineWorkload } from "./workloads/deadlines.ts";
 import { RepairWorkload, hasRepairWorkload } from "./workloads/repairs.ts";
 import { ResultWorkload, hasResultWorkload } from "./workloads/results.ts";
 import { DeploymentWorkload } from "./workloads/deployment.ts";
@@ -412,6 +413,10 @@ class SeedRun {
       hasResultWorkload(this.#seed) ? new ResultWorkload(context, this.#createClientProcess("waiter")) : undefined,
       hasRepairWorkload(this.#seed)
         ? new RepairWorkload(context, this.#createClientProcess("journal worker"))
+        : undefined,
+      // The effects may not fit into smaller values.
+      hasDeadlineWorkload(this.#seed) && sizes === undefined
+        ? new DeadlineWorkload(context, this.#createClientProcess("auction worker"))
         : undefined,
       sizes && new LargeTransactionWorkload(context, sizes),
       sizes && new LargeLeaseWorkload(context, sizes, this.#createClientProcess("holder")),

@@ -68,6 +68,7 @@ export const profiles = {
   "large-leases": { by, includes: hasLargeLease, inGate: 2 },
   "large-transactions": { by, includes: (seed) => generatePlan(seed).sizes?.keysPerTransaction === 128, inGate: 2 },
   deployments: { by, includes: (seed) => generatePlan(seed).deployment !== undefined, inGate: 3 },
+  deadlines: { by, from: 76_000_001, inGate: 2 },
   replacement: { by, from: 14_000_001, inGate: 3 },
   etcd: { by, from: 8_000_001, inGate: 1 },
   "etcd-rescue": { by, from: 13_000_001, inGate: 10 },

@@ -106,20 +106,23 @@ it("a transaction evaluates its comparisons after the due alarms have fired", as
   expect(await transact(node, txn, newDeadline())).toMatchObject({ succeeded: false });
 });
 
-it("an alarm that is always due does not block its instance", async () => {
+it("an alarm that is always due is not overtaken", async () => {
   const { node, state } = await setUp(0);
   await run(node, "spin");
-  await run(node, "pay");
-  expect(await state()).toEqual(["pay"]);
+  const message = expect.stringContaining("keeps setting alarms that are already due");
+  await expect(run(node, "pay")).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied", message });
+  expect(await state()).toEqual([]);
 });
 
-it("an alarm that needs another version of the code does not block its instance", async () => {
+it("an alarm that needs another version of the code is not overtaken", async () => {
   const { node, state } = await setUp(8_000);
   const machine = node.machines.get("order") as HostedMachine;
   const check: HostedMachine["check"] = async (id, transition, input) =>
     transition === "pay" ? await machine.check(id, transition, input) : { kind: "unknown-transition", known: [] };
-  await run({ ...node, machines: new Map([["order", { ...machine, fingerprint: "other", check }]]) }, "pay");
-  expect(await state()).toEqual(["pay"]);
+  const other = { ...node, machines: new Map([["order", { ...machine, fingerprint: "other", check }]]) };
+  const refusal = { reason: "MACHINE_OUTDATED", outcome: "not-applied", metadata: { alarm: "early" } };
+  await expect(run(other, "pay")).rejects.toMatchObject(refusal);
+  expect(await state()).toEqual([]);
 });
 
 it("a transition is not applied if the outcome of its due alarm is unknown", async () => {

@@ -138,7 +138,7 @@ describe("an alarm that this node cannot run", () => {
     await eventually(() => expect(readAlarm).toThrow("no alarm"));
   });
 
-  it("does not block the other alarms of its instance", async () => {
+  it("holds the later alarms of its instance", async () => {
     const { node, run, state: readState, alarm: readAlarm } = setUp();
     await run("set");
     await run("again");
@@ -148,8 +148,8 @@ describe("an alarm that this node cannot run", () => {
         transition === "ring" ? await reportUnknown() : await machine.check(id, transition, input),
     }));
     expect(await fireAlarm(other, register, readAlarm())).toBe(10_000);
-    expect(readState()).toBe(7);
-    expect((await readPendingWork(node, "bell", "a/b", newDeadline())).alarms).toMatchObject([{ name: "wake" }]);
+    expect(readState()).toBe(0);
+    expect((await readPendingWork(node, "bell", "a/b", newDeadline())).alarms).toHaveLength(2);
   });
 
   it("is dropped immediately if this node has the code that set it", async () => {

@@ -29,15 +29,15 @@ export function admitAndReadEffects(
 
 /**
  * Atomically replaces some effects of an instance, and keeps its state. `update` must be pure, and returns effects that
- * replace those with the same id. Resolves with the replacements that were written. With `mustFit`, nothing is written
- * if the instance would exceed its size limits. `thrown` is stored as the error of the first replacement.
+ * replace those with the same id. Resolves with the replacements that were written. Nothing is written if the
+ * instance would exceed the multiple `fillMax` of its limits. `thrown` is stored as the error of the first replacement.
  */
 export async function updateEffects(
   node: EffectContext,
   register: string,
   update: (effects: readonly PendingEffect[]) => readonly PendingEffect[],
   deadline: number,
-  { mustFit = false, thrown }: { readonly mustFit?: boolean; readonly thrown?: Thrown | undefined } = {},
+  { fillMax, thrown }: { readonly fillMax?: number; readonly thrown?: Thrown | undefined } = {},
 ): Promise<readonly PendingEffect[]> {
   const change: Change<{ updated: readonly PendingEffect[]; tag: string | undefined }> = (current) => {
     if (current instanceof PendingDecision) return current as PendingDecision<never>;
@@ -47,7 +47,7 @@ export async function updateEffects(
     const effects = (tag.effects ?? []).map((effect) => updated.find(({ id }) => id === effect.id) ?? effect);
     const stacks = thrown ? withStack(tag.stacks, updated[0] as PendingEffect, thrown) : tag.stacks;
     const write = writeWithTag(current, { ...tag, effects, stacks });
-    const excess = mustFit && describeLimitExcess(write.payload, { ...tag, effects }, node.valueBytesMax);
+    const excess = fillMax && describeLimitExcess(write.payload, { ...tag, effects }, node.valueBytesMax, fillMax);
     if (excess) return { kind: "keep", output: { updated: [], tag: current.tag } };
     return { ...write, output: { updated, tag: write.tag } };
   };

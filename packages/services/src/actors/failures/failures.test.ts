@@ -140,13 +140,13 @@ describe("an alarm", () => {
     expect(await pending()).toMatchObject({ alarms: [], messages: [{ id: "b" }] });
   });
 
-  it("waits while the outbox is full, without blocking the instance", async () => {
+  it("waits while the outbox is full, and so do calls", async () => {
     const { run, fire, failMessage, state, pending, list } = setUp();
     const send = Array.from({ length: 1_000 }, () => messageTo("b"));
     await run("do", { send, alarms: { more: dueAlarm("do", { send: [messageTo("c")] }) } });
     expect(await fire()).toBe(1_000);
-    await run("note", "next");
-    expect([await state(), await list()]).toEqual([["next"], []]);
+    await expect(run("note", "next")).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+    expect([await state(), await list()]).toEqual([[], []]);
     await failMessage();
     expect(await fire()).toBeUndefined();
     expect((await pending()).messages.at(-1)).toMatchObject({ id: "c" });

@@ -11,7 +11,7 @@ import {
   revisionAndVersionOf,
 } from "../../store/txn/plan.ts";
 import { checkUnconditional } from "../../store/txn/planning.ts";
-import { runAfterDueAlarms, throwIfAlarmsDue } from "../alarms/catch-up.ts";
+import { type DueBy, runAfterDueAlarms, throwIfAlarmsDue } from "../alarms/catch-up.ts";
 import { isDeletable } from "../instances/delete-state.ts";
 import {
   type PreparedTransition,
@@ -38,10 +38,11 @@ export function createInstanceSteps(actors: () => Omit<MachineContext, "caller">
     fingerprintOf: (machine) => actors().machines.get(machine)?.fingerprint,
     visible: visibleContent,
     // Due alarms fire first, so that a transaction that may write, or its preview, sees their effects (R76).
-    runAttempts: (caller, plan, deadline, attempt) =>
-      runAfterDueAlarms(withCaller(actors(), caller), deadline, (dueBy) =>
-        attempt((contents) => throwIfAlarmsDue(contents, dueBy, (instance) => onlyDeletes(plan, instance))),
-      ),
+    runAttempts(caller, plan, deadline, attempt) {
+      const isOnlyDeleted = (instance: string): boolean => onlyDeletes(plan, instance);
+      const run = (dueBy: DueBy) => attempt((contents) => throwIfAlarmsDue(contents, dueBy, isOnlyDeleted));
+      return runAfterDueAlarms(withCaller(actors(), caller), deadline, run, isOnlyDeleted);
+    },
     commit: sheddingDiagnostics,
   };
 }

@@ -15,6 +15,8 @@ export interface MachineContext extends KvContext, AuthContext {
   /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
   readonly recordsHistory?: boolean | undefined;
+  /** See `TransitionHost`. */
+  readonly mayOverfill?: boolean | undefined;
   readonly tracing?: Tracing | undefined;
   readonly failureLog: FailureLog;
   readonly crashLog: CrashLog;

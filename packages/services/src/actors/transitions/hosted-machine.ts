@@ -10,6 +10,8 @@ export interface TransitionHost extends Pick<KvContext, "replica" | "random" | "
   readonly machines: Machines;
   /** Whether machines without the option `history` keep one. */
   readonly recordsHistory?: boolean | undefined;
+  /** Set while the transition may exceed the limits on pending work, to resolve a deadlock. */
+  readonly mayOverfill?: boolean | undefined;
 }
 
 /** A state machine as the services use it. A machine runner implements this interface. */

@@ -41,7 +41,9 @@ describe("pending work of a full instance", () => {
     const writes = names.map((name) => vi.spyOn(cluster.node(name).messages, "stored"));
     await cluster.sleep(15_000);
     expect(writes.map(({ mock }) => mock.calls.length)).toEqual([0, 0, 0]);
-    await calls.run("do", { effects: { e1: null, e2: null } });
+    const node = withCaller(cluster.node("n1"), system);
+    for (const { id } of (await calls.pending()).effects.slice(1, 3))
+      await completeEffect(node, "machine/job/a", { effectId: id, output: "{}" }, calls.soon());
     await cluster.waitUntil(async () => (await calls.pending()).effects.some(({ name }) => name === "x"));
     expect(writes[0]).toHaveBeenCalled();
   });
