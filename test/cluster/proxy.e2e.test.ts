@@ -224,6 +224,38 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
     expect(listed.status, listed.body).toBe(200);
   });
 
+  it("3,000 puts at once succeed or are refused, and another client keeps its lock", async (context) => {
+    const proxy = await start(context);
+    const held = await clientOf(proxy, { discovery: false }).lock("beside a burst");
+    const client = clientOf(proxy, { discovery: false });
+    const value = new Uint8Array(20_000);
+    const results = await Promise.allSettled(Array.from({ length: 3_000 }, (_, n) => client.put(`burst/${n}`, value)));
+    const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason as QuorateError] : []));
+    expect(errors.filter(({ reason, outcome }) => reason !== "OVERLOADED" || outcome !== "not-applied")).toEqual([]);
+    expect(errors.length).toBeLessThan(results.length);
+    expect(held.signal.aborted).toBe(false);
+    await held.release();
+  });
+
+  it("serves at once after its TLS handshakes with all nodes have timed out", async (context) => {
+    const proxy = await start(context);
+    const nodes = ["n1", "n2", "n3"].map((name) => cluster.node(name));
+    // A connection that nginx has kept would wait instead of timing out, so there is a spare request for each node.
+    const callEach = (method: string, path: string, headers?: OutgoingHttpHeaders) =>
+      [...nodes, ...nodes].map(async () => (await callRest(proxy, method, path, undefined, headers)).status);
+    const checkGrpc = () => callEach("POST", "/grpc.health.v1.Health/Check", { "content-type": "application/grpc" });
+    for (const node of nodes) node.pause();
+    const [rest, grpc] = [callEach("GET", "/livez"), checkGrpc()];
+    let timeouts = 0;
+    for (const status of rest) void status.then((code) => (timeouts += Number(code === 504)));
+    await eventually(() => expect(timeouts).toBeGreaterThanOrEqual(5)).finally(() => {
+      for (const node of nodes) node.resume();
+    });
+    const statuses = await Promise.all([...callEach("GET", "/livez"), ...checkGrpc(), ...grpc]);
+    expect(new Set(statuses)).toEqual(new Set([200]));
+    await Promise.all(rest);
+  });
+
   it("blocks the peer service", async (context) => {
     expect(await callRest(await start(context), "POST", "/quorate.v1.Peer/Any")).toMatchObject({ status: 403 });
   });
