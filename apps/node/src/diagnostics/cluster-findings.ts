@@ -287,7 +287,7 @@ function checkNode(
         : "restart the members that are down, and check the network between the nodes",
     );
   }
-  if (!isStandby(report)) addConnectivityFindings(findings, report, allMembers(newest), reports);
+  if (!isStandby(report)) addConnectivityFindings(findings, report, newest, reports);
   if (status.role !== undefined && (status.zone !== undefined || !reports.every((each) => isVoter(each.status)))) {
     findings.ok("role", `${status.role}${status.zone === undefined ? "" : ` in zone ${status.zone}`}`);
   }
@@ -350,11 +350,16 @@ function addCollectionFindings(
 function addConnectivityFindings(
   findings: Findings,
   { unreached, storeId, status }: NodeReport,
-  members: readonly Member[],
+  newest: NodeReport,
   reports: readonly NodeReport[],
 ): void {
+  const members = allMembers(newest);
+  // A node that joins may not have opened its connections yet. The health checks do, and report those that fail.
+  const isJoining = (id: string): boolean => newest.joint && !newest.members.some((each) => each.storeId === id);
   const alive = members.filter((member) => reports.some((report) => report.storeId === member.storeId));
-  const missed = alive.filter(({ peerUrl }) => unreached.includes(peerUrl));
+  const missed = alive.filter(
+    (each) => unreached.includes(each.peerUrl) && !isJoining(each.storeId) && !isJoining(storeId),
+  );
   if (missed.length > 0) {
     const whom = missed.map(({ name, peerUrl }) => `${name} at ${peerUrl}`).join(", ");
     findings.fail(

@@ -27,6 +27,8 @@ export class LocalRole {
   relays = false;
   /** The view that a proxying node last received from a voter. A standby has no configuration of its own. */
   view: ClusterView | undefined;
+  /** The voters whose last heartbeat from this proxying node failed. */
+  lostVoters: readonly Member[] = [];
   /** The result of the last health check. */
   isServing = false;
   readonly #status: () => ReplicaStatus | undefined;

@@ -2,6 +2,7 @@ import type { ReplicaStatus } from "@quorate/replica";
 import { ServiceError } from "../../store/base/error.ts";
 import type { HeapBudget, HeapUsage } from "../../store/admission/heap.ts";
 import type { TaskErrors } from "../../store/base/task-errors.ts";
+import type { LocalRole } from "../directory/local-role.ts";
 import { type ClusterContext, currentMembership } from "../header.ts";
 import { type ConditionContext, conditionOf } from "./condition.ts";
 import { type Health, type HealthProblem, assessHealth } from "./model.ts";
@@ -10,6 +11,7 @@ import type { Surveyor } from "./surveyor.ts";
 
 /** The sources of the health model. */
 export interface HealthContext extends ClusterContext, ConditionContext {
+  readonly role?: NonNullable<ClusterContext["role"]> & Pick<LocalRole, "lostVoters">;
   readonly surveyor: Surveyor;
   readonly heap: HeapBudget;
   readonly taskErrors: TaskErrors;
@@ -28,6 +30,7 @@ export function currentHealth(node: HealthContext): Health {
     condition: conditionOf(node),
     disconnected: node.host.unreached(),
     reports: node.surveyor.reports,
+    lostVoters: node.role?.lostVoters ?? [],
   });
   const local = [
     ...findIncompatibleMembers(node),

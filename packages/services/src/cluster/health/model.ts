@@ -61,6 +61,8 @@ export interface HealthFacts {
   readonly disconnected: readonly string[];
   /** The reports of the latest survey. */
   readonly reports: readonly MemberReport[];
+  /** The voters that do not respond to the heartbeats of a standby, which takes no part in surveys. */
+  readonly lostVoters: readonly Member[];
 }
 
 type Cause = Omit<HealthProblem, "unhealthy">;
@@ -80,6 +82,8 @@ export interface MemberState extends Member {
   /** The other members from which it gets no response. */
   readonly misses: readonly StoreId[];
   readonly isRunning: boolean;
+  /** Whether a membership change in progress adds, removes or moves it. */
+  readonly isChanging: boolean;
 }
 
 /** The disks and links of a set of members, and the failures that it tolerates. */
@@ -91,7 +95,10 @@ export interface MembersHealth {
 
 /** Derives the health of the members of a configuration, which may be a proposed one. */
 export function assessMembers(configuration: Configuration, facts: MemberFacts): MembersHealth {
-  const members = membersOf(configuration).map((member, _, all) => stateOf(member, all, facts));
+  const members = membersOf(configuration).map((member, _, all) => ({
+    ...stateOf(member, all, facts),
+    isChanging: isChangedBy(configuration, member),
+  }));
   const tolerated = countTolerated(configuration, members);
   const networkProblems = members.flatMap((member) => findNetworkProblems(member, members, tolerated));
   return { members, tolerated, networkProblems };
@@ -106,9 +113,10 @@ export function assessHealth(facts: HealthFacts): Health {
     // A standby needs neither its disk nor its sandbox to relay calls.
     // A node outside any cluster has no deployed code to load.
     const code = facts.members.length === 0 ? { ...condition, deployment: undefined } : condition;
-    const causes = [describeDisk(name, condition.disk, false), describeSandbox(name, code)];
+    const lost = facts.lostVoters.map(({ node }) => describeUnreachable(node));
+    const causes = [describeDisk(name, condition.disk, false), describeSandbox(name, code), ...lost];
     const problems = [...redundancy, ...causes.flatMap((cause) => (cause ? [{ ...cause, unhealthy: false }] : []))];
-    return { problems, failuresTolerated: undefined, unreachable: [] };
+    return { problems, failuresTolerated: undefined, unreachable: facts.lostVoters.map(({ store }) => store) };
   }
   const { members, tolerated, networkProblems } = assessMembers(configuration, facts);
   const problems = [
@@ -121,7 +129,12 @@ export function assessHealth(facts: HealthFacts): Health {
   return { problems, failuresTolerated: tolerated, unreachable: members.find(({ isSelf }) => isSelf)?.misses ?? [] };
 }
 
-function stateOf(member: Member, members: readonly Member[], facts: MemberFacts): MemberState {
+function isChangedBy(configuration: Configuration, { store, address }: Member): boolean {
+  const lists = configuration.kind === "stable" ? [] : [configuration.old, configuration.new];
+  return lists.some((list) => !list.some((each) => each.store === store && each.address === address));
+}
+
+function stateOf(member: Member, members: readonly Member[], facts: MemberFacts): Omit<MemberState, "isChanging"> {
   const { status, reports, disconnected } = facts;
   const isSelf = member.store === status.store;
   const report = reports.find(({ observer }) => observer === member.store);
@@ -219,6 +232,11 @@ function findIndexing({ name, status }: HealthFacts): readonly HealthProblem[] {
   return message === undefined ? [] : [{ kind: "indexing", member: name, message, advice, unhealthy: true }];
 }
 
+function describeUnreachable(member: string): Cause {
+  const advice = "restart or replace it before you stop another member";
+  return { kind: "unreachable", member, message: `${member} is unreachable`, advice };
+}
+
 function findNetworkProblems(target: MemberState, members: readonly MemberState[], tolerated: number): HealthProblem[] {
   const { node: member, address, store } = target;
   const observers = members.filter(({ misses }) => misses.includes(store));
@@ -226,14 +244,18 @@ function findNetworkProblems(target: MemberState, members: readonly MemberState[
   if (observers.length === 0 || target.condition?.disk !== undefined) return [];
   if (!target.isRunning) {
     // That member fails its own check. The others must pass theirs, or none could be restarted until it returns.
-    const advice = "restart or replace it before you stop another member";
-    return [{ kind: "unreachable", member, message: `${member} is unreachable`, advice, unhealthy: false }];
+    return [{ ...describeUnreachable(member), unhealthy: false }];
   }
   const message = `${observers.map(({ node }) => node).join(", ")} cannot reach ${member} at ${address}, although it is running`;
   const advice = `check the network and the firewall in both directions, and the disk, load and --advertise-url of ${member}`;
   // Both ends of a broken link fail, unless most members miss the target, which is then the one at fault.
   const isOwnLink = observers.length < majority(members.length) && observers.some(({ isSelf }) => isSelf);
-  const unhealthy = tolerated === 0 || target.isSelf || isOwnLink;
+  // The links of a node that joins or leaves are opened and closed meanwhile. The change itself checks them before its
+  // commit (R31), so until then they fail only that node.
+  const self = members.find(({ isSelf }) => isSelf);
+  const isExcused =
+    self?.isChanging === false && (target.isChanging || observers.every(({ isChanging }) => isChanging));
+  const unhealthy = !isExcused && (tolerated === 0 || target.isSelf || isOwnLink);
   return [{ kind: "partitioned", member, message, advice, unhealthy }];
 }
 

@@ -40,7 +40,9 @@ export function monitorHealth(
       .catch((error: unknown) => log.debug({ err: error }, "health survey failed"));
     if (stop.aborted) return;
     const { problems } = currentHealth(node);
-    logChanges(problems.filter(({ kind }) => !loggedElsewhere.includes(kind)));
+    // A standby has no peer connections whose loss would be logged.
+    const isStandby = node.role?.current === "standby";
+    logChanges(problems.filter(({ kind }) => !loggedElsewhere.includes(kind) || (isStandby && kind === "unreachable")));
     delayMs = problems.some(({ kind }) => !localKinds.includes(kind)) ? degradedIntervalMs : intervalMs;
     cancel = clock.after(delayMs, () => void run());
   };

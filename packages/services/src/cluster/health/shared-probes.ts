@@ -53,6 +53,11 @@ export class SharedProbes {
     return fastest?.store === store ? fastest.ms : undefined;
   }
 
+  /** Whether this node has yet to learn if it reaches a store. Until then, a missing connection proves nothing. */
+  isUntried(target: { readonly store: StoreId; readonly address: string }): boolean {
+    return this.roundTripMsOf(target) === undefined && !this.isSilent(target.address);
+  }
+
   /** Whether the latest probe of an address has failed. */
   isSilent(address: string): boolean {
     const target = this.#targets.get(address);

@@ -16,6 +16,8 @@ export interface MemberReport extends SurveyReport {
   readonly condition?: NodeCondition | undefined;
   /** Whether a node with a blank store can run each of the request's machines. */
   readonly canRun?: readonly boolean[] | undefined;
+  /** Set if the observer has no configuration yet, so that the members may still refuse its connections. */
+  readonly isCandidate?: true;
 }
 
 export interface SurveyOptions {
@@ -75,7 +77,7 @@ export async function serveCandidateSurvey(node: ConditionContext, encoded: Uint
   const condition: NodeCondition = { disk: node.diskCheck.fault, machines: [], fingerprintMethod: "" };
   const code = { machines: node.code.loaded, deployment: node.deployment?.condition() };
   const results = request.machines?.map((machine) => canRun(code, machine));
-  return encodeJson(response && { ...response, condition, canRun: results });
+  return encodeJson(response && { ...response, condition, canRun: results, isCandidate: true });
 }
 
 /** Runs this node's part of a survey. Resolves with undefined if the process stalled meanwhile. */
@@ -172,7 +174,8 @@ async function probeAll(node: ConditionContext, request: SurveyRequest): Promise
       }
       // The caller of a health check should not wait for a member that is known to be down. The probe is sent in any
       // case, because it opens the connection.
-      const isSkipped = condition !== undefined && !isAwaited && disconnected.includes(address);
+      const isDown = disconnected.includes(address) && !node.probes.isUntried({ store, address });
+      const isSkipped = condition !== undefined && !isAwaited && isDown;
       const response = await (isSkipped
         ? node.probes.probe(address, 0, 0)
         : node.probes.probe(address, timeoutMs, ageMsMax));

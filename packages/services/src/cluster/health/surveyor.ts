@@ -46,8 +46,9 @@ export class Surveyor {
     const reports = isMember ? await runSurvey(node, { timeoutMs: readyMsMax, ...options }) : [];
     if (isMember && !reports.some(({ observer }) => observer === store)) return false;
     if (startedAt < this.#reportsFrom) return true;
-    [this.reports, this.#reportsFrom] = [reports, startedAt];
-    const others = reports.filter(({ observer }) => observer !== store);
+    // A new member that has not learned of the change yet can report neither its links nor its code.
+    [this.reports, this.#reportsFrom] = [reports.filter(({ isCandidate }) => !isCandidate), startedAt];
+    const others = this.reports.filter(({ observer }) => observer !== store);
     this.storedBytesMax = Math.min(...others.flatMap(({ condition }) => condition?.storedBytesMax ?? []));
     return true;
   }

@@ -28,6 +28,8 @@ export class VoterConnection {
   readonly member: Member;
   /** Whether a voter that reaches a quorum responded promptly to the last heartbeat, and no call has failed since. */
   isServing = false;
+  /** Whether the last heartbeat could not be sent, or got no response from this voter. */
+  isLost = false;
   readonly #owner: ConnectionOwner;
   #connection: NodeConnection | undefined;
   /**
@@ -77,6 +79,7 @@ export class VoterConnection {
     if (this.#isClosed) return this.#connection?.retire();
     if (this.#connection !== undefined) await this.#sendHeartbeat(this.#connection);
     if (this.#isClosed) return;
+    this.isLost = this.callee === undefined;
     this.#cancel = clock.after(this.isServing ? heartbeatMs : retryMs, () => void this.#runHeartbeat());
     owner.onChange();
   }

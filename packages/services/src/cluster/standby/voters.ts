@@ -108,6 +108,7 @@ export class Voters {
     for (const [key, member] of wanted) {
       if (!this.#connections.has(key)) this.#connections.set(key, new VoterConnection(this.#owner, member));
     }
+    role.lostVoters = [...this.#connections.values()].filter(({ isLost }) => isLost).map(({ member }) => member);
   }
 
   /**
