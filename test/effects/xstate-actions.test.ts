@@ -34,7 +34,7 @@ it("a worker refuses a handler that no action would call, and its advice works",
   const [bare, shop] = [fromXState(chart), fromXState(chart.provide({ actions: { ship: () => undefined } }))];
   await using cluster = await testCluster({ machines: [shop] });
   const { client } = cluster;
-  const ship = vi.fn();
+  const ship = vi.fn<() => void>();
   expect(() => client.work(bare, { ship })).toThrow('implement the action "ship"');
   expect(() => client.work(bare, { "action:ship": ship })).toThrow('implement the action "ship"');
   expect(() => client.work(shop, { ship })).toThrow('name it "action:ship"');

@@ -11,7 +11,7 @@ function load(statesOf: (inline: () => void) => object) {
     actions: { mail: () => void ran.push("mail") },
     actors: { ticker: fromCallback(() => undefined) },
   });
-  const machine = fromXState(chart);
+  const machine = fromXState(chart, { actions: "return" });
   return { machine, instance: new HostedInstance(machine), ran };
 }
 const go = { type: "GO" };

@@ -59,7 +59,9 @@ export const effects: readonly Mutant[] = [
     name: "waiting-result-not-stored",
     rule: "R34",
     breaks: "a result that cannot be applied yet is not stored, so its handler runs again",
-    rewrites: [{ file: results, from: "await applyOrStoreResult(node,", to: "await applyResult(node," }],
+    rewrites: [
+      { file: results, from: "isAccepted = await applyOrStoreResult(", to: "isAccepted = await applyResult(" },
+    ],
     killer: byTest(`${folder}/stored-result.test.ts`, "does not repeat the handler"),
   },
   {

@@ -21,9 +21,7 @@ export const lifecycle: readonly Mutant[] = [
     name: "unbounded-outbox",
     rule: "R33",
     breaks: "only the messages of one transition count towards the limit of the outbox",
-    rewrites: [
-      { file: commit, from: "describeWorkExcess(tag, valueBytesMax", to: "describeWorkExcess(added, valueBytesMax" },
-    ],
+    rewrites: [{ file: commit, from: "describeAddedWorkExcess(tag,", to: "describeAddedWorkExcess(added," }],
     killer: byTest(commitTest, "holds 1,000 messages, and then rejects as overloaded only transitions that add more"),
   },
   {

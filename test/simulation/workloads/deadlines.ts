@@ -20,6 +20,8 @@ type Auction = {
   readonly results: number;
 };
 
+const initial: Auction = { closesAt: null, overtakenMs: 0, results: 0 };
+
 function withLateness(state: Auction, now: number): Auction {
   return { ...state, overtakenMs: Math.max(state.overtakenMs, now - (state.closesAt ?? now)) };
 }
@@ -27,7 +29,7 @@ function withLateness(state: Auction, now: number): Auction {
 /** Opens with all the effects that an instance can hold, and with a deadline that needs space for two more. */
 export const auction: AnyMachine = defineMachine({
   name: "auction",
-  initial: { closesAt: null, overtakenMs: 0, results: 0 } as Auction,
+  initial,
   transitions: {
     open: {
       apply: (state, _, { now }) => {
@@ -102,6 +104,7 @@ export class DeadlineWorkload implements Workload {
           `one ran ${overtakenMs} ms after it was due`,
         );
       if (closesAt !== null) return "the alarm has not fired";
+      if (results === effectsMax) this.#context.count("deadline of a full instance kept");
       return results % effectsMax === 0 ? undefined : `only ${results} results were applied`;
     } catch (error) {
       return `a call ended as ${classifyFailure(this.#context, error)}`;

@@ -86,7 +86,7 @@ describe("R83: work that waits for a due alarm does not keep the space that the 
     const { run, state, cluster, expire } = await setUp();
     await run("do", { effects: effectsOf(100, { onError: "note", startTimeoutMs: 5_000 }), alarms: expire(mails(1)) });
     await cluster.sleep(30_000);
-    expect(await state()).toMatchObject(["expired", ...Array(100).fill({ code: "START_TIMEOUT" })]);
+    expect(await state()).toMatchObject(["expired", ...notes(100).map(() => ({ code: "START_TIMEOUT" }))]);
   });
 
   it.each([
