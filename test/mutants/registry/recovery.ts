@@ -167,4 +167,11 @@ export const recovery: readonly Mutant[] = [
     ],
     killer: byTest("packages/replica/src/membership/witness-upgrade.test.ts", "keeps a voter suspended"),
   },
+  {
+    name: "joining-link-fails-members",
+    rule: "R38",
+    breaks: "a link of a node that joins or leaves makes the other members unhealthy",
+    rewrites: [{ file: "packages/services/src/cluster/health/model.ts", from: "!isExcused && ", to: "" }],
+    killer: byTest("packages/services/src/cluster/health/changes.test.ts", "fails no member that stays"),
+  },
 ];

@@ -254,4 +254,22 @@ export const repair: readonly Mutant[] = [
     ],
     killer: byTest("packages/replica/src/repair/repair.io.test.ts", "every peer takes 4000 ms"),
   },
+  {
+    name: "behind-after-change-unreported",
+    rule: "R29",
+    breaks: "a member that lacks any number of writes after a membership change counts as caught up",
+    rewrites: [
+      { file: "packages/replica/src/repair/repair.ts", from: "lateWritesMax = 1_000", to: "lateWritesMax = Infinity" },
+    ],
+    killer: byTest("packages/replica/src/repair/after-change.test.ts", "lacks 1200 writes"),
+  },
+  {
+    name: "late-writes-count-as-behind",
+    rule: "R29",
+    breaks: "the writes in flight at a membership change make a member unhealthy",
+    rewrites: [
+      { file: "packages/replica/src/repair/repair.ts", from: "lateWritesMax = 1_000", to: "lateWritesMax = 0" },
+    ],
+    killer: byTest("packages/replica/src/repair/after-change.test.ts", "lacks 4 writes"),
+  },
 ];
