@@ -18,9 +18,10 @@ export function backupTtlTag(leftMs: number): string {
 
 /**
  * The time that a key of a backup has left, which is not positive once it has expired; undefined if it has no TTL. A clock
- * that is behind that of the backup adds no time. A tag without "+" has the whole TTL, which is the most that was left.
+ * that is behind that of the backup adds no time. Without "+", the file records no expiry, and the TTL starts again.
  */
 export function ttlLeftInBackup(tag: string | undefined, takenAtMs: number, wallMs: number): number | undefined {
   const ttlMs = parseTtlTag(tag);
-  return ttlMs === undefined ? undefined : Math.ceil(ttlMs - Math.max(0, wallMs - takenAtMs));
+  if (ttlMs === undefined || tag?.startsWith(`${ttlTagPrefix}+`) !== true) return ttlMs;
+  return Math.ceil(ttlMs - Math.max(0, wallMs - takenAtMs));
 }

@@ -17,9 +17,9 @@ it.each([
   expect(withTtlLeft(entry, 5_000_000, 5_000_000 + ageMs)?.tag).toBe(tag);
 });
 
-it("R70: a whole TTL counts from the backup too, because its write preceded that", () => {
+it("R70: a TTL starts again if an earlier release has not recorded when it ends", () => {
   const whole = { ...entry, tag: "~ttl:30000 1.2.p.0" };
-  expect([withTtlLeft(whole, 0, 10_000)?.tag, withTtlLeft(whole, 0, 30_000)]).toEqual([ttlTag(20_000), undefined]);
+  expect(withTtlLeft(whole, 0, 1e12)?.tag).toBe(ttlTag(30_000));
 });
 
 it("R70: the clock of a restore does not affect a key with a lease", () => {
