@@ -75,14 +75,14 @@ async function waitForOtherRestore(context: Context, patienceMs: number): Promis
   }
 }
 
-/** Every command of a restore is safe to repeat. The heartbeat keeps other processes waiting during a slow write. */
-async function submitWithRetries(context: Context, command: Sparse<Command>): Promise<void> {
+/** A late copy of each command must be harmless (R81). The heartbeat keeps other processes waiting during a slow write. */
+async function submitWithRetries(context: Context, createCommand: () => Sparse<Command>): Promise<void> {
   const { client, namespace, signal, warn } = context;
   const beat = (): void => void client.put(heartbeatKey(namespace), "", { signal }).catch(() => undefined);
   for (let attempt = 1; ; attempt++) {
     const timer = setInterval(beat, heartbeatIntervalMs);
     try {
-      return await submit(context, command);
+      return await submit(context, createCommand());
     } catch (error) {
       if (!(error instanceof LogError && error.reason === "timeout") || attempt === attemptsMax) throw error;
       warn(`retrying: ${error.message}`);
@@ -95,13 +95,16 @@ async function submitWithRetries(context: Context, command: Sparse<Command>): Pr
 async function load(file: SnapshotFile, context: Context): Promise<Origin> {
   const { checksum, accounts } = file;
   const { client, namespace, signal, report } = context;
-  const write = (command: Sparse<Command>) => submitWithRetries(context, command);
-  // Unique to each copy, so that a process cannot finish a copy that replaced its own.
-  const source = `${sourcePrefix}${checksum.slice(0, 8)} (copy ${crypto.randomUUID()})`;
+  const write = (command: Sparse<Command>) => submitWithRetries(context, () => command);
   // Everything before the first revision of a migration counts as compacted (E6).
   const revision = restoredRevision(file.revision, Date.now());
   const unfinished = context.log.machine.migration;
-  await write({ migrationBegin: { source, revision } });
+  let source = "";
+  await submitWithRetries(context, () => {
+    // Unique to each attempt, so that no process can finish a copy that another, or a late attempt, has replaced.
+    source = `${sourcePrefix}${checksum.slice(0, 8)} (copy ${crypto.randomUUID()})`;
+    return { migrationBegin: { source, revision } };
+  });
   if (unfinished !== undefined) report(`discarded the unfinished copy of ${unfinished}`);
   report(`restoring ${file.keys} keys, ${file.leases} leases and ${accounts.users.length} users`);
   // The ports close before the first key or user is stored (R79).
