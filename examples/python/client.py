@@ -23,8 +23,7 @@ from quorate.v1.watch_pb2_grpc import WatchStub
 async def lease(cluster, ttl):
     """Renews a new lease while the block runs, and then revokes it. Cancels the block before the lease can expire."""
     now = asyncio.get_running_loop().time
-    # Because we choose the id, a retry creates no second lease.
-    lease_id, sent = uuid.uuid4().hex, now()
+    sent = now()
 
     async def renew():
         nonlocal sent
@@ -38,7 +37,8 @@ async def lease(cluster, ttl):
         except (Error, TimeoutError) as error:
             raise Error(f"the lease is lost: {error!r}") from error
 
-    await cluster.call(LeaseStub, "Grant", LeaseGrantRequest(id=lease_id, ttl_ms=ttl * 1000), repeatable=True)
+    # Each attempt gets its own id, so a late one cannot bring this lease back. It leaves an empty lease, which expires.
+    lease_id = (await cluster.call(LeaseStub, "Grant", LeaseGrantRequest(ttl_ms=ttl * 1000), repeatable=True)).id
     try:
         async with asyncio.TaskGroup() as tasks:
             renewing = tasks.create_task(renew())

@@ -104,7 +104,7 @@ it("the CLI imports 100,000 keys from etcd and exports identical keys and values
     const pairs = parseExport(exported);
     expect(pairs).toHaveLength(keys);
     expect(kvs.filter(({ key, value = "" }, index) => pairs[index] !== `${key} ${value}`).slice(0, 3)).toEqual([]);
-    expect(exported.match(/,"ttlMs":\d+\}\n/g)).toHaveLength(keys / 1_000);
+    expect(exported.match(/,"ttlMs":\d+,"expiresAt":"[^"]+"\t?\}\n/g)).toHaveLength(keys / 1_000);
   };
   const options = { names: ["n1", "n2", "n3"], flags: longTimeoutFlags };
   await withCluster(options, (cluster) => checkRoundTrip(`--endpoints=${cluster.endpoints().join(",")}`), 480_000);

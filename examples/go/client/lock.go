@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"fmt"
 	"time"
 
@@ -30,11 +29,13 @@ func withLock(ctx context.Context, c *cluster.Cluster, name string, ttl time.Dur
 
 // withLease renews a new lease while work runs, and then revokes it. It cancels work before the lease can expire.
 func withLease(ctx context.Context, leases pb.LeaseClient, ttl time.Duration, work func(context.Context, string) error) error {
-	// Because we choose the id, a retry creates no second lease.
-	id, sent := rand.Text(), time.Now()
-	if _, err := leases.Grant(ctx, &pb.LeaseGrantRequest{Id: id, TtlMs: uint64(ttl.Milliseconds())}, cluster.Repeatable); err != nil {
+	// Each attempt gets its own id, so a late one cannot bring this lease back. It leaves an empty lease, which expires.
+	sent := time.Now()
+	lease, err := leases.Grant(ctx, &pb.LeaseGrantRequest{TtlMs: uint64(ttl.Milliseconds())}, cluster.Repeatable)
+	if err != nil {
 		return err
 	}
+	id := lease.Id
 	defer func() {
 		// If this fails, the lease expires.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
@@ -44,7 +45,7 @@ func withLease(ctx context.Context, leases pb.LeaseClient, ttl time.Duration, wo
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() { cancel(fmt.Errorf("the lease is lost: %w", renew(ctx, leases, id, ttl, sent))) }()
-	err := work(ctx, id)
+	err = work(ctx, id)
 	return cmp.Or(context.Cause(ctx), err)
 }
 

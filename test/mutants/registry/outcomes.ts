@@ -3,6 +3,37 @@ import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 /** Mutants of operation outcomes and retries. */
 export const outcomes: readonly Mutant[] = [
   {
+    name: "import-without-idempotency-key",
+    rule: "R81",
+    breaks: "a late copy of an import's write is applied",
+    rewrites: [
+      { file: "apps/node/src/cli/commands/transfer/importer.ts", from: "idempotencyKey: randomUUID(),", to: "" },
+    ],
+    killer: byTest("apps/node/src/cli/commands/transfer/transfer.io.test.ts", "a late copy"),
+  },
+  {
+    name: "grant-attempts-share-id",
+    rule: "R81",
+    breaks: "a late copy of a grant brings a revoked lease back",
+    rewrites: [
+      { file: "packages/client/src/leases/lease.ts", from: '{ id: "", ttlMs', to: "{ id: crypto.randomUUID(), ttlMs" },
+    ],
+    killer: byTest("packages/client/src/leases/late-attempts.test.ts", "grant"),
+  },
+  {
+    name: "prefix-deletion-without-end",
+    rule: "R82",
+    breaks: "a deletion of a prefix follows the keys that are appended to it",
+    rewrites: [
+      {
+        file: "packages/services/src/store/writes/delete-prefix.ts",
+        from: "} = cursor;",
+        to: "} = { ...cursor, last: undefined };",
+      },
+    ],
+    killer: byTest("packages/services/src/store/writes/delete-prefix.test.ts", "R82"),
+  },
+  {
     name: "partial-prefix-deletion-not-applied",
     rule: "R16",
     breaks: "a deletion of a prefix that fails after some keys is reported as not applied",

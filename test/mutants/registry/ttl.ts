@@ -8,6 +8,26 @@ const handoverTest = `${services}/store/leases/handover.test.ts`;
 /** Mutants of keys whose TTL is stored in their own register. */
 export const ttl: readonly Mutant[] = [
   {
+    name: "snapshot-revives-missing-key",
+    rule: "R80",
+    breaks: "a key that has expired since its snapshot gets its whole TTL",
+    rewrites: [
+      {
+        file: `${services}/store/leases/expiry-times.ts`,
+        from: "undefined ? longAgo :",
+        to: "undefined ? undefined :",
+      },
+    ],
+    killer: byTest(`${services}/store/leases/expiry-times.test.ts`, "without a record"),
+  },
+  {
+    name: "snapshot-forgets-ended-countdowns",
+    rule: "R80",
+    breaks: "a key that is deleted or overwritten after its snapshot loses the time that it had left",
+    rewrites: [{ file: `${services}/store/leases/lease.ts`, from: "node.leaseExpiry.ended.keep();", to: "" }],
+    killer: byTest(`${services}/store/leases/expiry-times.test.ts`, "whatever has happened"),
+  },
+  {
     name: "ttl-deletes-later-write",
     rule: "R70",
     breaks: "an expired key is deleted without a check of its revision",

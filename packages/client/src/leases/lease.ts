@@ -62,8 +62,7 @@ export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}
   requireOptions(given, { ttlMs: true });
   const { ttlMs = ttlMsDefault, ...options } = given;
   const sentAt = currentTimestamp(runner.platform);
-  // The client chooses the ID, so that a retry refers to the same lease.
-  const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
+  const request = grantRequest(ttlMs);
   let mayExist = false;
   let roundMs = 0;
   try {
@@ -77,6 +76,14 @@ export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}
   } catch (error) {
     throw mayExist ? withUnknownOutcome(error, leftoverLease) : error;
   }
+}
+
+/**
+ * Lets the node choose the ID, so that each attempt has its own. With one ID, an attempt that a stalled node runs late
+ * would bring the lease back after its end. Now it only leaves an empty lease, which expires (R81).
+ */
+export function grantRequest(ttlMs: unknown): { readonly id: string; readonly ttlMs: number } {
+  return { id: "", ttlMs: requireTtl(ttlMs) };
 }
 
 export function requireTtl(ttlMs: unknown): number {

@@ -2,7 +2,7 @@ import { type TxnStep, services } from "@quorate/protos/calls";
 import { parseUint64 } from "../input/integer.ts";
 import { invalidArgument, requireOptions, requireText } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import { requireTtl } from "./lease.ts";
+import { grantRequest, requireTtl } from "./lease.ts";
 
 /** The current status of a lease. */
 export interface LeaseStatus {
@@ -15,7 +15,7 @@ export interface LeaseStatus {
 
 /**
  * Low-level lease operations without automatic renewal, for example for short-lived processes. Every call is safe to
- * retry.
+ * retry, except the revocation of an ID that its owner has chosen, and may grant again.
  */
 export interface Leases {
   /** Creates a lease with this TTL in milliseconds, between 1 second and 24 hours. */
@@ -47,13 +47,15 @@ export interface Life {
   readonly ttlMs?: number | undefined;
 }
 
+const generatedId = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
+
 export function createLeasesApi(runner: Runner): Leases {
   const { Grant, KeepAlive, Revoke, TimeToLive, List } = services.Lease;
   const toLeaseRequest = (id: string): { readonly id: string } => ({ id: requireText("lease", id) });
   return {
     async grant(ttlMs, options = {}) {
       requireOptions(options);
-      const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
+      const request = grantRequest(ttlMs);
       const { id, ...granted } = await runner.runUnary("grant", "idempotent", Grant, request, options);
       return { id, ttlMs: parseUint64(granted.ttlMs) };
     },
@@ -65,7 +67,10 @@ export function createLeasesApi(runner: Runner): Leases {
     },
     async revoke(id, options = {}) {
       requireOptions(options);
-      return (await runner.runUnary("revocation", "idempotent", Revoke, toLeaseRequest(id), options)).revoked;
+      const request = toLeaseRequest(id);
+      // A chosen ID may be granted again, and a late attempt would then revoke the new lease (R81).
+      const kind = generatedId.test(id) ? "idempotent" : "write";
+      return (await runner.runUnary("revocation", kind, Revoke, request, options)).revoked;
     },
     async status(id, options = {}) {
       requireOptions(options);
