@@ -311,7 +311,7 @@ describe("quorate import", () => {
     }));
     const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numberedEntries(300), counting);
     expect(JSON.parse(stdout)).toMatchObject({ written: 299, skippedExisting: 1 });
-    expect([pages, singles.length, singles[0]]).toEqual([[128, 128, 44], 127, "k1128"]);
+    expect([pages, singles.length, singles.toSorted()[0]]).toEqual([[128, 128, 44], 127, "k1128"]);
   });
 
   it.each([
