@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { BackupEntry } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
-import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { runCli } from "../../fake-cluster.test-support.ts";
 import { toBackupFile } from "./save.test-support.ts";
 
@@ -176,7 +176,10 @@ describe("quorate backup", () => {
     const answers = { put: fakeWrite, compareAndSet: fakeWrite, putState: fakeWrite };
     const put = (...words: readonly string[]) =>
       runCli(["backup", "put", join(folder, "expiring"), ...words], { answers });
-    for (const [key, expiry] of Object.entries({ l: { lease: "a1" }, t: { ttlMs: 5_000 } })) {
+    expect((await put("t")).stderr).toContain("the TTL of t has elapsed");
+    const clock = vi.spyOn(Date, "now").mockReturnValue(Date.parse("2026-12-24T08:00:02Z"));
+    onTestFinished(() => clock.mockRestore());
+    for (const [key, expiry] of Object.entries({ l: { lease: "a1" }, t: { ttlMs: 3_000 } })) {
       const { code, stderr, calls } = await put(key);
       expect([code, stderr, calls[0]?.args.at(-1)]).toEqual([0, "", expiry]);
     }
