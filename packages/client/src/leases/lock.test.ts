@@ -64,7 +64,7 @@ class ScriptedRunner extends Runner {
     if (reason !== undefined || afterMs > timeoutMs) {
       throw new QuorateError("no", { ...facts, reason: reason ?? "DEADLINE", retryable: !isFinal });
     }
-    const { id = "" } = request as Call["request"];
+    const id = (request as Call["request"]).id || crypto.randomUUID();
     return { id, ttlMs: "9000", acquired: true, fence: "7", ahead: 0, value: "", ...answer } as never;
   }
 }
