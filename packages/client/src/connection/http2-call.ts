@@ -116,6 +116,7 @@ export class Http2Call implements Call {
       const frames = this.frames.push(chunk);
       if (this.frames.bufferedBytes > 0 || frames.at(-1)?.message.length === 0) this.events.progressed();
       for (const { message } of frames) this.events.message(message);
+      if (this.frames.bufferedBytes > 0) this.events.arriving?.(this.frames.bufferedBytes);
     } catch (error) {
       this.fault = toError(error);
       this.cancel();

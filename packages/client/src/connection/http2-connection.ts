@@ -134,6 +134,11 @@ export class Http2Connection implements Connection {
     return maxConcurrentStreams < unlimitedStreams ? maxConcurrentStreams : undefined;
   }
 
+  /** Sets how much a paused call still receives. */
+  setStreamWindow(bytes: number): void {
+    if (this.isOpen) this.session.settings({ initialWindowSize: bytes });
+  }
+
   get isOpen(): boolean {
     return !this.session.closed && !this.session.destroyed;
   }

@@ -1,7 +1,7 @@
 import type { SessionFailure, services } from "@quorate/protos/codecs";
 import type { Cost } from "../store/admission/cost.ts";
-import type { Gate, LaneName } from "../store/admission/gate.ts";
-import type { Unsent } from "../store/admission/responses.ts";
+import type { LaneName } from "../store/admission/gate.ts";
+import type { Responses, Unsent } from "../store/admission/responses.ts";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import type { ProxiedRequest } from "../cluster/standby/voter-proxy.ts";
 import type { RequiredPermission } from "../store/auth/rights.ts";
@@ -92,12 +92,21 @@ export interface Stream<Request, Response> {
   write(response: Response, onSent?: () => void): void;
   /** Ends the call at once, and discards the unsent responses. */
   abort(): void;
+  /**
+   * Reports the progress of large messages, and closes `unsent` when no response is left, which can be long after the
+   * call has ended. Absent without a network.
+   */
+  track?(unsent: Unsent): void;
 }
 
 /** Counts the unsent responses of a stream until it closes. */
-export function countUnsent(gate: Gate, stream: Pick<Stream<never, never>, "abort" | "onClose">): Unsent {
-  const unsent = gate.responses.open(() => stream.abort());
-  stream.onClose(() => unsent.close());
+export function countUnsent(
+  responses: Responses,
+  stream: Pick<Stream<never, never>, "abort" | "onClose" | "track">,
+): Unsent {
+  const unsent = responses.open(() => stream.abort());
+  if (stream.track === undefined) stream.onClose(() => unsent.close());
+  else stream.track(unsent);
   return unsent;
 }
 

@@ -7,6 +7,8 @@ export type Ending = { readonly kind: "ok" } | { readonly kind: "unsent" } | Ses
 
 /** The client's callbacks for one call. None is invoked synchronously, and `ended` is invoked exactly once, last. */
 export interface CallEvents {
+  /** A part of a message of this size has arrived. */
+  arriving?(bytes: number): void;
   message(bytes: Buffer): void;
   drained?(): void;
   ended(ending: Ending): void;

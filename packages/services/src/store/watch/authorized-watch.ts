@@ -1,3 +1,4 @@
+import { smallBytes } from "../admission/cost.ts";
 import { instancePrefix } from "../base/instance-register.ts";
 import { hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission, requirePermission } from "../auth/context.ts";
@@ -42,6 +43,11 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
    * flag.
    */
   #withheld: Change | undefined;
+  /**
+   * A large change is not withheld, because nothing would count its memory (R85). If only hidden changes then complete
+   * its group, a reset ends it.
+   */
+  #group: "ended" | "open" | "unterminated" = "ended";
   #wantsProgress = false;
   #isClosed = false;
 
@@ -78,6 +84,7 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
       if (this.#node.caller.rights === undefined) this.#authorize();
       const readableEvents = this.#filterReadable(events);
       const suffix = this.#suffix;
+      if (this.#group === "unterminated") this.#restart();
       if (readableEvents.length > 0)
         return suffix === ""
           ? readableEvents
@@ -112,6 +119,7 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
     const inner = this.#begin(this.#node, { ...this.#request, after });
     this.#inner = inner;
     this.#withheld = undefined;
+    this.#group = "ended";
     if (this.#wantsProgress) inner.progress();
     return inner;
   }
@@ -120,11 +128,14 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
    * Restarts the watch if the readable range has changed, so that the client learns of new keys and drops revoked ones.
    */
   #restartIfPermissionsChanged(): void {
-    if (this.#inner === undefined || this.#currentReadableRange() === this.#readable) return;
+    if (this.#inner !== undefined && this.#currentReadableRange() !== this.#readable) this.#restart();
+  }
+
+  #restart(): void {
     const old = this.#inner;
     this.#inner = undefined;
     this.#after = resetPosition;
-    old.close();
+    old?.close();
   }
 
   #currentReadableRange(): string {
@@ -151,12 +162,18 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
       const isChange = event.kind === "put" || event.kind === "delete";
       const isHidden = isChange && !this.#mayReport(event);
       if (isHidden && event.more) continue;
+      if (isHidden) this.#group = this.#group === "ended" ? "ended" : "unterminated";
+      else if (event.kind !== "progress") this.#group = "ended";
       const withheld = this.#withheld;
       if (withheld !== undefined) readable.push(isHidden ? withoutMore(withheld) : withheld);
       this.#withheld = isChange && event.more ? event : undefined;
       if (!isHidden && this.#withheld === undefined) readable.push(event);
     }
-    return readable;
+    const last = this.#withheld;
+    if (last?.kind !== "put" || (last.value?.length ?? 0) <= smallBytes) return readable;
+    this.#withheld = undefined;
+    this.#group = "open";
+    return [...readable, last];
   }
 
   #mayReport(event: Change): boolean {
