@@ -14,6 +14,7 @@ import { etcdApi, etcdLoads } from "./support/memory/etcd-loads.ts";
 import { MemoryLimits } from "./support/memory/limits.ts";
 import { type Api, type Load, type Target, callAll } from "./support/memory/loads.ts";
 import { fewLargePuts, grantAllLeases, nodeApi, nodeLoads, pausingLoads } from "./support/memory/node-loads.ts";
+import { readerLoads } from "./support/memory/reader-loads.ts";
 
 // Select cases by name, as in `npm run rehearse -- memory-loads -t "3 voters of 256 MiB.*gzip"`.
 
@@ -34,6 +35,21 @@ const startNodes =
     const urls = cluster.endpoints() as [string, ...string[]];
     const { httpUrl } = cluster.node("n1").info;
     return { urls, httpUrl, servers: cluster.runningNodes(), connections: 4 * limits.sizeMiB + 32 };
+  };
+
+/** A large voter sends whatever the standby asks for, and a small one holds it back too. */
+const startStandby =
+  (isVoterLimited: boolean): Start =>
+  async (cluster, limits) => {
+    await cluster.form({ name: "n1", ...(isVoterLimited && limits.settingsOf("n1")) });
+    const standby = await cluster.start(
+      "s1",
+      ["--role", "standby", "--join", cluster.node("n1").info.grpcUrl],
+      limits.settingsOf("s1"),
+    );
+    const servers = isVoterLimited ? [standby, cluster.node("n1")] : [standby];
+    const { grpcUrl, httpUrl } = standby.info;
+    return { urls: [grpcUrl], httpUrl, servers, connections: 4 * limits.sizeMiB + 32 };
   };
 
 const startMembers =
@@ -70,6 +86,9 @@ for (const sizeMiB of [128, 256, 512]) {
     ...Object.fromEntries(beside),
   });
 }
+rehearse("readers at a voter of 128 MiB", 128, startNodes(3), nodeApi, readerLoads);
+rehearse("readers at a standby of 128 MiB", 128, startStandby(false), nodeApi, readerLoads);
+rehearse("readers at a standby and its voter of 128 MiB", 128, startStandby(true), nodeApi, readerLoads);
 rehearse("3 etcd members of 384 MiB", 384, startMembers(0), etcdApi, etcdLoads);
 rehearse("an etcd member down at 384 MiB", 384, startMembers(1), etcdApi, etcdLoads);
 rehearse("an etcd gateway of 256 MiB", 256, startStandalone, etcdApi, etcdLoads);

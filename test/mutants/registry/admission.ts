@@ -238,11 +238,116 @@ export const admission: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/store/admission/responses.ts",
-        from: "if (!this.isFull) return watch();",
+        from: "if (!this.#isContended) return watch();",
         to: "return watch();",
       },
     ],
     killer: byTest("packages/services/src/api/admission.test.ts", "has stopped reading"),
+  },
+  {
+    name: "watch-events-unreserved",
+    rule: "R85",
+    breaks: "every watcher builds a large batch at the same time",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/responses.ts",
+        from: "reserved > 0 ||",
+        to: "reserved >= 0 ||",
+      },
+    ],
+    killer: byTest("packages/services/src/api/rpc/watch-memory.test.ts", "exceed their memory by at most one message"),
+  },
+  {
+    name: "small-events-wait",
+    rule: "R85",
+    breaks: "watchers that do not read large values delay all events",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/responses.ts",
+        from: "bytes <= smallBytes",
+        to: "bytes <= 0 * smallBytes",
+      },
+    ],
+    killer: byTest("packages/services/src/api/rpc/watch-memory.test.ts", "neither small events nor large requests"),
+  },
+  {
+    name: "reader-behind-stalled-watchers",
+    rule: "R85",
+    breaks: "a watcher waits for the timeout of every earlier one that does not read",
+    rewrites: [
+      { file: "packages/services/src/store/admission/responses.ts", from: "this.#abortedAtMs = clock.now();", to: "" },
+    ],
+    killer: byTest("packages/services/src/api/rpc/watch-memory.test.ts", "by one timeout"),
+  },
+  {
+    name: "slow-link-means-stalled",
+    rule: "R85",
+    breaks: "a call is reset between two steps of a slow link",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/responses.ts",
+        from: "Math.max(carriedAtMs, now) + slowLinkMs(bytes)",
+        to: "now + 0 * bytes",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "at 2 Mbit/s"),
+  },
+  {
+    name: "large-change-withheld",
+    rule: "R85",
+    breaks: "each waiting watcher keeps a value that nothing counts",
+    rewrites: [
+      {
+        file: "packages/replica/src/watch/watcher.ts",
+        from: "return this.#sendLargeWithheld(events);",
+        to: "return events;",
+      },
+    ],
+    killer: byTest("packages/replica/src/watch/watcher.test.ts", "keeps no large change"),
+  },
+  {
+    name: "group-after-large-change-never-ends",
+    rule: "R85, R32",
+    breaks: "a group stays open if its last key is deleted before it is sent",
+    rewrites: [
+      { file: "packages/replica/src/watch/watcher.ts", from: "mayBeKnown || this.#owesChange", to: "mayBeKnown" },
+    ],
+    killer: byTest("packages/replica/src/watch/watcher.test.ts", "keeps no large change"),
+  },
+  {
+    name: "relayed-response-unreserved",
+    rule: "R86",
+    breaks: "a standby receives any number of large responses at once",
+    rewrites: [
+      {
+        file: "packages/services/src/cluster/standby/gated-connection.ts",
+        from: "bytes <= smallBytes ||",
+        to: "bytes >= 0 * smallBytes ||",
+      },
+    ],
+    killer: byTest("packages/services/src/cluster/standby/gated-connection.test.ts", "only when there is memory"),
+  },
+  {
+    name: "paused-calls-unlimited",
+    rule: "R86",
+    breaks: "any number of paused calls fill their flow control windows",
+    rewrites: [
+      { file: "packages/services/src/store/admission/gate.ts", from: "!this.#relaying.hasRoom(bytes)", to: "false" },
+    ],
+    killer: byTest("packages/services/src/cluster/standby/gated-connection.test.ts", "another paused one"),
+  },
+  {
+    name: "too-large-read-measured-fully",
+    rule: "R89",
+    breaks: "a slow disk turns VALUE_TOO_LARGE into OVERLOADED",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/sizes.ts",
+        from: "measured.knownBytes <= bytesMax",
+        to: "bytesMax > 0",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "although a slow disk"),
   },
   {
     name: "waiting-request-runs",
@@ -316,8 +421,8 @@ export const admission: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/store/admission/gate.ts",
-        from: "this.#node.clock.now() >= deadline",
-        to: "deadline < 0",
+        from: "return permit.decide(this.#unmeasured.refuse());",
+        to: "return this.#place(permit, large, knownBytes + assumedBytes);",
       },
     ],
     killer: byTest("packages/services/src/api/admission.test.ts", "not read in time"),

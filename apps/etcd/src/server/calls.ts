@@ -27,7 +27,7 @@ export interface Channel {
   /** The request of a unary call without input, if that is allowed. */
   readonly defaultRequest?: Uint8Array;
   write(response: Uint8Array): void;
-  /** Starts the response of a unary call, and returns the function that writes its parts. */
+  /** Starts a large response, and returns the function that writes its parts. */
   startParts(byteLength: number): (part: Part) => void;
   end(error: EtcdError | undefined): void;
 }
@@ -59,6 +59,8 @@ interface Call extends BufferHolder {
   timer: NodeJS.Timeout | undefined;
   /** The memory of the request of a unary call. */
   reservedBytes: number;
+  /** The memory of a response that is being written in parts. */
+  lazyBytes: number;
   /** Whether the handler of a unary call has its request. The call then counts even if its client has left. */
   isRunning: boolean;
   isEnded: boolean;
@@ -113,6 +115,7 @@ export class Calls {
       ending: new Context(credentials),
       timer: undefined,
       reservedBytes: 0,
+      lazyBytes: 0,
       isRunning: false,
       isEnded: false,
       isClosed: false,
@@ -174,11 +177,13 @@ export class Calls {
       call.metrics.sentBytes += part.bytes.length;
       if ((writtenCostBytes += part.costBytes) < partCostBytes) continue;
       writtenCostBytes = 0;
+      call.lazyBytes = costBytes;
       this.#budget.update(call, costBytes);
       await this.#drained(call);
       await this.#partTurns.run(() => nextTurn());
       if (call.isEnded) return;
     }
+    call.lazyBytes = 0;
     this.#account(call);
   }
 
@@ -238,16 +243,25 @@ export class Calls {
   async #runStream(call: Call, handle: StreamHandler): Promise<void> {
     const { output } = call.channel;
     const { signal } = call.ending;
+    let writing: Promise<void> | undefined;
     output.on("drain", () => this.#account(call));
     await handle({
       requests: this.#readRequests(call),
       signal,
       credentials: call.ending.credentials,
       send: (response) => {
-        this.#write(call, response);
-        return !output.writableNeedDrain;
+        if (response instanceof Uint8Array) this.#write(call, response);
+        else {
+          writing = this.#writeParts(call, response)
+            .catch((error: unknown) => this.#fail(call, error))
+            .finally(() => (writing = undefined));
+        }
+        return writing === undefined && !output.writableNeedDrain;
       },
-      drained: () => this.#drained(call),
+      drained: async () => {
+        await writing;
+        await this.#drained(call);
+      },
       fail: (error) => this.#fail(call, error),
     });
   }
@@ -283,7 +297,7 @@ export class Calls {
     const { bufferedBytes, output } = call.channel;
     // A stream emits no event when a small write completes, so only writes that await `drain` can be counted.
     const unsentBytes = !call.isStream || output.writableNeedDrain ? output.writableLength : 0;
-    this.#budget.update(call, bufferedBytes + unsentBytes);
+    this.#budget.update(call, bufferedBytes + Math.max(call.lazyBytes, unsentBytes));
   }
 
   #evict(call: Call): void {

@@ -31,6 +31,8 @@ export class JsonChannel implements Channel {
   readonly #maxBytes: number;
   readonly #objects: ObjectSplitter;
   #hasResponded = false;
+  /** The depth within a response that is being written in parts. */
+  #openMessages = 0;
 
   constructor(exchange: Exchange, rpc: Rpc, maxBytes: number, elementsMax: number) {
     this.input = exchange.input;
@@ -62,10 +64,15 @@ export class JsonChannel implements Channel {
 
   startParts(): (part: Part) => void {
     const converter = new JsonPartConverter();
-    this.#exchange.writeHead(200, { "content-type": jsonType });
+    const isStream = "stream" in this.#rpc;
+    if (!this.#hasResponded) this.#exchange.writeHead(200, { "content-type": jsonType });
     this.#hasResponded = true;
-    this.output.write("{");
-    return (part) => void this.output.write(converter.convert(part));
+    this.#openMessages = 1;
+    this.output.write(isStream ? '{"result":{' : "{");
+    return (part) => {
+      this.#openMessages += part.kind === "start" ? 1 : part.kind === "end" ? -1 : 0;
+      this.output.write(converter.convert(part) + (isStream && this.#openMessages === 0 ? "}\n" : ""));
+    };
   }
 
   write(response: Uint8Array): void {
@@ -81,7 +88,8 @@ export class JsonChannel implements Channel {
   end(error: EtcdError | undefined): void {
     if (this.output.writableEnded || this.output.destroyed) return;
     // The status of a large response has been sent, so only a reset shows that it is incomplete.
-    if (this.#hasResponded && error !== undefined && "unary" in this.#rpc) this.output.destroy(error);
+    if (this.#hasResponded && error !== undefined && ("unary" in this.#rpc || this.#openMessages > 0))
+      this.output.destroy(error);
     else if (this.#hasResponded) this.output.end(error && formatStreamError(error));
     else if (error === undefined) respond(this.#exchange, 200, "", jsonType);
     else if ("stream" in this.#rpc)

@@ -10,7 +10,7 @@ export interface Stream extends CallContext {
   /** Aborted when the call ends for any reason. */
   readonly signal: AbortSignal;
   /** Returns false if the caller must wait for `drained`. */
-  send(response: Uint8Array): boolean;
+  send(response: Uint8Array | LargeMessage): boolean;
   /** Resolves when the client has room for a response, or the call has ended. */
   drained(): Promise<void>;
   fail(error: unknown): void;
@@ -87,7 +87,8 @@ async function serveWatch(gateway: Gateway, stream: Stream, elementsMax: number)
   const watches = gateway.watch(
     {
       send(response) {
-        const hasRoom = stream.send(methods.watch.response.encode(response));
+        // One revision can delete every key, and a watcher may ask for their values.
+        const hasRoom = stream.send(methods.watch.response.encodeLazily(response));
         if (!hasRoom)
           stream
             .drained()

@@ -10,6 +10,7 @@ import { MetricRegistry } from "@quorate/node/internal";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Calls, Gateway, HealthCheck } from "../gateway/api.ts";
+import { EtcdError } from "../wire/errors.ts";
 import { methods } from "../wire/methods.ts";
 import type { CallLimits } from "./calls.ts";
 import { FrameReader, frame } from "./grpc-frames.ts";
@@ -197,6 +198,24 @@ describe("gRPC", () => {
     const [received] = new FrameReader(2 ** 30).push(await buffer(stream));
     expect([await status, countEncoded()]).toEqual(["0", 16]);
     expect(received?.message.equals(methods.range.response.encode(response))).toBe(true);
+  });
+
+  it("encodes a large watch response only as fast as it is read, in gRPC and JSON", async () => {
+    const { gateway, open, post } = await start();
+    const { response, countEncoded } = largeRange();
+    const large = { header, watchId: 1n, events: response.kvs.map((kv) => ({ type: 0, kv })) };
+    gateway.watch = (sink) => ({
+      handle: async () => void sink.send(large),
+      resume: () => sink.fail(new EtcdError(14, "done")),
+      close: () => {},
+    });
+    const { stream } = open(methods.watch.path);
+    await once(stream.end(frame(Buffer.alloc(0))), "response");
+    await eventually(() => expect(countEncoded()).toBe(2));
+    const [received] = new FrameReader(2 ** 30).push(await buffer(stream));
+    expect(received?.message.equals(methods.watch.response.encode(large))).toBe(true);
+    const [result = "", error = ""] = (await post("/v3/watch", "{}")).slice("200 ".length).split("\n");
+    expect([JSON.parse(result).result.events.length, JSON.parse(error).error.message]).toEqual([16, "done"]);
   });
 
   it("resets the first of five unread large responses, and stops encoding one whose client leaves", async () => {

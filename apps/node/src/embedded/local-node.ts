@@ -86,13 +86,22 @@ const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", 
 /** A watch for a client in the same process. It delivers the events of a watch stream without encoding them. */
 function openLocalWatch(node: RequestContext, target: Target, after: string): LocalWatch {
   let subscription: Subscription | undefined;
+  const [reservation, withheldReservation] = [node.gate.watchEvents.reserve(), node.gate.watchEvents.reserve()];
   return {
     close: () => subscription?.close(),
     progress: () => subscription?.progress(),
     next: async () => {
       try {
-        subscription ??= startAuthorizedWatch(node, { ...targetToQuery(target), keysOnly: false, after });
+        subscription ??= startAuthorizedWatch(node, {
+          ...targetToQuery(target),
+          keysOnly: false,
+          after,
+          reservation,
+          withheldReservation,
+        });
         const events = await subscription.next();
+        // The events now belong to the program, whose client limits its queue.
+        for (const { resize } of [reservation, withheldReservation]) void resize(0);
         return events?.map(toLocalEvent);
       } catch (error) {
         return toWireError(node, "watch", error);

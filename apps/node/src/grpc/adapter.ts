@@ -13,12 +13,14 @@ import {
   type RpcCall,
   type RpcServer,
   type Services,
+  type Unsent,
   toWireError,
 } from "@quorate/services/internal";
 import { errorResponseOf } from "@quorate/transport-grpc/internal";
 import { catchListenerErrors } from "../net/isolate.ts";
 import { cachedCommonName } from "../net/tls/certified-name.ts";
 import { abortStream, limitReadAhead, streamOf } from "./private-fields.ts";
+import { trackWrites } from "./sliced-writes.ts";
 
 /**
  * The most general call type of grpc-js. The other types lack the members for the direction that they do not stream.
@@ -173,6 +175,12 @@ class GrpcCall implements RpcCall {
   abort(): void {
     const stream = streamOf(this.#call);
     if (stream !== undefined) abortStream(stream);
+  }
+
+  track(unsent: Unsent): void {
+    const stream = streamOf(this.#call);
+    if (stream === undefined || stream.destroyed) unsent.close();
+    else trackWrites(stream, unsent);
   }
 
   /** Writes and their callbacks run from timers and sockets, where nothing else would catch an exception. */

@@ -16,8 +16,12 @@ import { MemoryReplica, initialStatus, memoryNode } from "@quorate/services/test
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
+import { planWith } from "@quorate/services/store/admission/gate.test-support";
 import { ServiceError } from "@quorate/services/store/base/error";
 import { bindFreePort } from "./server.test-support.ts";
+
+/** The lane holds more requests than a session starts. */
+const memory = planWith({ keys: 128 * 2 ** 20 });
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -233,7 +237,7 @@ describe("a gRPC session stream", () => {
   it("admits at most 4,096 operations concurrently and completes all of 10,000", async () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
-    const node = memoryNode(replica);
+    const node = memoryNode(replica, { memory });
     const { caller, roundTrip } = await startServer(node);
     for (let message = 0; message < 10; message++) {
       caller.send(...Array.from({ length: 1_000 }, (_, index) => putRequest(message * 1_000 + index)));
@@ -357,7 +361,7 @@ describe("a gRPC session stream", () => {
   it("reports an unknown outcome for running operations when the server closes, and starts no more", async () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
-    const node = memoryNode(replica);
+    const node = memoryNode(replica, { memory });
     const { sessions, caller, client } = await startServer(node);
     caller.send(...Array.from({ length: 5_000 }, (_, id) => putRequest(id)));
     await eventually(() => expect(node.inFlight.count).toBe(4_096));

@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { Server } from "node:tls";
 import type { AddressInfo, Socket } from "node:net";
 import { Listener, exclusiveListenOptions, listenOnAllAddresses } from "@quorate/client/listen";
-import { type Services, smallBytes } from "@quorate/services/internal";
+import type { Services } from "@quorate/services/internal";
 import { type ConnectionLimiter, remoteAddressOf, tooManyConnectionsError } from "../net/connection-limiter.ts";
 import { isolateRequestEvents, isolateServerEvents } from "../net/isolate.ts";
 import type { NodeUrl } from "@quorate/services/values";
@@ -19,7 +19,7 @@ import { allRoutes } from "./routes/all.ts";
 import type { OperatorOptions } from "./routes/operator.ts";
 import { createDrainer } from "./drain.ts";
 import { HttpError, malformedPathError } from "./problem.ts";
-import { onceResponseClosed } from "../net/response-close.ts";
+import { countResponse } from "./unsent.ts";
 import { normalizeTarget, splitTarget } from "./target.ts";
 import { missingFileMessage, addUiRoutes } from "./routes/ui.ts";
 import { type OriginOptions, OriginChecks } from "./origin-checks.ts";
@@ -163,13 +163,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
   );
   server.addHook("onSend", (_, reply, payload, done) => {
     if (!reply.request.raw.complete) discardInput(reply.request.raw);
-    const bytes = Buffer.isBuffer(payload) || typeof payload === "string" ? payload.length : 0;
-    if (bytes > smallBytes) {
-      const unsent = node.gate.responses.open(() => reply.raw.destroy());
-      unsent.add(bytes);
-      onceResponseClosed(reply.request.raw.socket, reply.raw, () => unsent.close());
-    }
-    done(null, payload);
+    done(null, countResponse(node, reply, payload));
   });
   server.setErrorHandler((error, _, reply) => {
     // Fastify would close the connection with part of the body unread, which can lose the response.

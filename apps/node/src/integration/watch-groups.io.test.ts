@@ -1,6 +1,6 @@
 import { eventually, hangMs } from "@quorate/harness/wait";
 import type { Replica } from "@quorate/replica";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 import { connectClient } from "./client.test-support.ts";
 
@@ -37,4 +37,33 @@ it("a gRPC or REST watch marks the last key that the user may read as the last e
   await eventually(() => expect([seen.length, parseRestEvents().length]).toEqual([3, 2]));
   const expected = ["app/1 true", "app/2 undefined"];
   expect([seen.slice(1), parseRestEvents().map(({ key, more }) => `${key} ${more}`)]).toEqual([expected, expected]);
+});
+
+it("R85: a large value that waits for the hidden rest of its group is counted, and then ends the group", async () => {
+  const { url, replica, node, enable } = await startTestServers({
+    ada: [{ right: "read", on: "kv/app/", isPrefix: true }],
+  });
+  await enable();
+  const reserve = node.gate.watchEvents.reserve.bind(node.gate.watchEvents);
+  let peakBytes = 0;
+  vi.spyOn(node.gate.watchEvents, "reserve").mockImplementation(() => {
+    const { resize } = reserve();
+    return {
+      resize(...args) {
+        const turn = resize(...args);
+        peakBytes = Math.max(peakBytes, node.gate.watchEvents.usage.bytes);
+        return turn;
+      },
+    };
+  });
+  const seen: string[] = [];
+  void (async () => {
+    for await (const event of connectClient(url, { token: tokenOf("ada") }).watch({ prefix: "" }))
+      seen.push(event.type === "synced" ? event.type : `${event.key} ${event.more}`);
+  })().catch(() => undefined);
+  await eventually(() => expect(seen).toEqual(["synced"]));
+  const writes = new Map(["kv/app/1", "kv/z"].map((key) => [key, Buffer.alloc(600_000)]));
+  await replica.transact([...writes.keys()], () => ({ writes, output: undefined }), node.clock.now() + hangMs);
+  await eventually(() => expect([seen, node.gate.watchEvents.usage.bytes]).toEqual([["synced", "app/1 undefined"], 0]));
+  expect([node.watchers.resyncs, Math.floor(peakBytes / 600_000)]).toEqual([0, 2]);
 });

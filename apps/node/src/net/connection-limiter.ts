@@ -5,6 +5,7 @@ import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
 import { LogThrottle } from "../base/log-throttle.ts";
+import { limitUnsent } from "./unsent-limit.ts";
 
 /** The connection limits of a node. */
 export interface ConnectionLimits {
@@ -12,6 +13,8 @@ export interface ConnectionLimits {
   readonly clients: number;
   /** The number of connections beyond the client limit, for peers and for returning OVERLOADED to clients. */
   readonly spare: number;
+  /** What the kernel may queue for each connection. Default: its own limit. */
+  readonly unsentBytes?: number | undefined;
 }
 
 /** Whether a new connection is served, takes a spare slot, or is closed. */
@@ -29,10 +32,12 @@ export class ConnectionLimiter {
   /** Rejected connections by remote address; they are closed when their slots are needed. */
   readonly #rejected: Map<string, Socket> = new Map();
   readonly #throttle = new LogThrottle();
+  readonly #limitUnsent: ((socket: Socket) => void) | undefined;
 
   constructor(limits: ConnectionLimits, log: Logger) {
     this.#limits = limits;
     this.#log = log;
+    this.#limitUnsent = limits.unsentBytes === undefined ? undefined : limitUnsent(limits.unsentBytes);
   }
 
   /** Tracks a connection until it closes, if a slot is free. */
@@ -44,6 +49,7 @@ export class ConnectionLimiter {
     if (this.#open.size >= clients + spare) this.#evict(this.#rejected.values(), () => true);
     if (this.#open.size >= clients + spare) return "none";
     this.#open.set(socket, performance.now());
+    this.#limitUnsent?.(socket);
     const slot = this.#open.size > clients ? "spare" : "served";
     const remote = remoteAddressOf(socket);
     if (slot === "spare") this.#rejected.set(remote, socket);

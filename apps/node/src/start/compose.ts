@@ -79,6 +79,12 @@ export interface NodeDependencies
   readonly certificates: Certificates;
 }
 
+/** The connections over which this node calls the voters while it is not one. */
+function createRelayTransport(options: StartOptions, certificates: Certificates): ReturnType<typeof http2Transport> {
+  const { relayWindowBytes } = nodeMemoryPlan(options);
+  return http2Transport(proxyEncryption(certificates), createRotatingLookup(), relayWindowBytes);
+}
+
 /** Wires the components together, without listening yet. */
 export function composeNode(
   options: StartOptions,
@@ -90,7 +96,7 @@ export function composeNode(
   const peers = new PeerMonitor(status, log);
   const sources = { peers, status, certificates };
   const verified = peerVerificationMode(options.listen.secure === true ? certificates.settings : undefined);
-  const network = http2Transport(proxyEncryption(certificates), createRotatingLookup());
+  const network = createRelayTransport(options, certificates);
   const node: Services = createServices({
     ...given,
     ...serviceOptionsOf(options),

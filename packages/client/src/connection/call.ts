@@ -6,6 +6,8 @@ export type Ended = { readonly kind: "ok" } | { readonly kind: "unsent" } | Sess
 
 /** The callbacks of a call. None is invoked synchronously from a method of the connection or the call. */
 export interface CallEvents {
+  /** A part of a message of this size has arrived. */
+  arriving?(bytes: number): void;
   /** Receives one encoded response message. An exception ends the call with status INTERNAL. */
   message(bytes: Buffer): void;
   /** The send buffer has space again after `write` returned false. */

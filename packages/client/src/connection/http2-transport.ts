@@ -13,10 +13,11 @@ import type { ConnectAttempt, Transport } from "./transport.ts";
 export function http2Transport(
   encryption: Encryption = new ReloadingCredentials(undefined),
   lookupFor?: (url: string) => LookupFunction,
+  windowBytes?: number,
 ): Transport {
   return {
     hasBackgroundCalls: true,
-    connect: (url) => connect(() => dial(url, encryption, lookupFor?.(url))),
+    connect: (url) => connect(() => dial(url, encryption, lookupFor?.(url), windowBytes)),
     diagnose: (urls) => diagnoseUrls(urls, encryption),
   };
 }
@@ -39,7 +40,7 @@ function connect(startDial: () => Dial): ConnectAttempt {
  * Connects as soon as the node is reachable. TCP retransmits a SYN with exponential backoff, so an attempt started
  * during a partition stays idle after the partition heals. New attempts are therefore started in parallel.
  */
-function dial(url: string, encryption: Encryption, lookup: LookupFunction | undefined): Dial {
+function dial(url: string, encryption: Encryption, lookup: LookupFunction | undefined, windowBytes?: number): Dial {
   const attempts = new Set<ConnectAttempt>();
   const timers = new Set<NodeJS.Timeout>();
   const { promise: ready, resolve: settle } = Promise.withResolvers<Http2Connection | undefined>();
@@ -48,6 +49,7 @@ function dial(url: string, encryption: Encryption, lookup: LookupFunction | unde
     const others = [...attempts];
     attempts.clear();
     for (const attempt of others) attempt.cancel();
+    if (windowBytes !== undefined) connection?.setStreamWindow(windowBytes);
     settle(connection);
   };
   const startTimer = (delayMs: number, task: () => void): void => {

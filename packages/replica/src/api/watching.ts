@@ -18,6 +18,11 @@ export interface WatchQuery extends KeyRange {
    * watches that share a connection wait for it without holding events.
    */
   readonly waitForSpace?: (() => Promise<void> | undefined) | undefined;
+  /**
+   * Called with the approximate size of each batch before it is built, and with 0 when the watch no longer needs that
+   * memory: at the following `next`, or at its end. A returned promise has the same effect as one of `waitForSpace`.
+   */
+  readonly reserve?: ((bytes: number) => Promise<void> | undefined) | undefined;
 }
 
 /** Hides writes that only change an application's own bookkeeping. Its functions must be pure and must not throw. */

@@ -139,7 +139,7 @@ export class Learner {
   }
 
   /** Starts a watch on a key range. See `Replica.watch`. */
-  watch({ from, end, keysOnly = false, after, filter, isQuiet = false, waitForSpace }: WatchQuery): Watch {
+  watch({ from, end, keysOnly = false, after, filter, isQuiet = false, waitForSpace, reserve }: WatchQuery): Watch {
     if (!from.isWellFormed() || end?.isWellFormed() === false) {
       throw notAppliedError("INVALID_ARGUMENT", "the bounds of a key range must be well-formed Unicode");
     }
@@ -158,6 +158,7 @@ export class Learner {
       rangeLearner: watched.rangeLearner,
       keysOnly,
       waitForSpace,
+      reserve,
       pacer: this.#pacer,
       after: after === undefined ? 0 : parsePosition(after, formatPosition, this.#position),
       formatPosition,

@@ -30,12 +30,16 @@ export function lockOwnerOf(content: Content | undefined): string | undefined {
   return content?.transactionState?.lock?.transaction;
 }
 
+/** A content whose payload may be evicted. It then records the size, which a watcher reserves before it reads it again. */
+export type EvictableContent = Content & { readonly evictedBytes?: number };
+
 /** Returns the revision and metadata of a content. It refers to no buffer, whereas a transaction's lock may. */
-export function withoutPayload({ ballot, index, version, tag, stamp }: Content): Content {
+export function withoutPayload({ ballot, index, version, payload, tag, stamp }: Content): EvictableContent {
+  const evictedBytes = payload?.length ?? 0;
   // Literals take less memory than the result of a spread.
-  if (stamp !== undefined) return { ballot, index, version, payload: undefined, tag, stamp };
-  if (tag !== undefined) return { ballot, index, version, payload: undefined, tag };
-  return { ballot, index, version, payload: undefined };
+  if (stamp !== undefined) return { ballot, index, version, payload: undefined, evictedBytes, tag, stamp };
+  if (tag !== undefined) return { ballot, index, version, payload: undefined, evictedBytes, tag };
+  return { ballot, index, version, payload: undefined, evictedBytes };
 }
 
 /** Estimates the heap of the optional parts of a content, which stay when its payload is evicted. */
@@ -63,7 +67,7 @@ export interface KeyState {
   readonly key: string;
   accepted: Ballot;
   /** The latest content. Its payload may be evicted and read again later. */
-  content: Content;
+  content: EvictableContent;
   isPresent: boolean;
   /** The position of the key's last change, or 0 if it never existed. */
   at: number;

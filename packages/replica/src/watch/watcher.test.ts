@@ -45,6 +45,37 @@ it("a watcher delivers about one mebibyte of payloads per batch", async () => {
   expect(batches).toEqual(Array.from({ length: 10 }, () => 4));
 });
 
+it("R85: a watcher reserves the size of evicted payloads before it reads them", async () => {
+  let bytes = 10;
+  const { watch, change } = createWatchedView(() => new Uint8Array(bytes), new PayloadCache(0));
+  change("a", 1);
+  bytes = 600_000;
+  for (const [index, key] of ["b", "c", "d"].entries()) change(key, 2 + index);
+  const steps: unknown[] = [];
+  const watcher = watch({
+    reserve: (size) => void steps.push(size),
+    loadPayload: async ({ key }) => (steps.push(key), new Uint8Array(1)),
+  });
+  await watcher.next();
+  watcher.close();
+  expect(steps).toEqual([0, 600_012, "a", "b", 0]);
+});
+
+it("R85, R32: a watcher keeps no large change between batches, and still ends its group", async () => {
+  const { view, watch, change } = createWatchedView(() => new Uint8Array(mebibyte));
+  const watcher = watch();
+  const next = async () => (await watcher.next())?.map((event) => `${event.kind} ${"more" in event}`);
+  await next();
+  for (const key of ["a", "b"]) {
+    change(key, 1);
+    view.markTransactional(key);
+  }
+  expect(await next()).toEqual(["put true"]);
+  const ballot: Ballot = { epoch: 1, counter: 2, proposer: "p" as ProposerId };
+  view.learn("b", { accepted: ballot, content: { ballot, index: 0, version: 0, payload: undefined } }, 2);
+  expect(await next()).toEqual(["delete false"]);
+});
+
 it("a watcher retains no delivered payloads beyond the payload cache's limit", async () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;

@@ -6,7 +6,7 @@ import type { DeliveryPacer } from "./delivery-pacer.ts";
 import type { RangeLearner } from "./range-learner.ts";
 import { type KeyState, type LogEntry, wasCreatedOrDeletedIn, isLatestChange, wasPresentAt } from "./view.ts";
 
-export interface WatcherOptions extends Pick<WatchQuery, "waitForSpace"> {
+export interface WatcherOptions extends Pick<WatchQuery, "waitForSpace" | "reserve"> {
   readonly pacer?: DeliveryPacer;
   readonly rangeLearner: Pick<RangeLearner, "view" | "requestProgress">;
   readonly keysOnly: boolean;
@@ -19,7 +19,7 @@ export interface WatcherOptions extends Pick<WatchQuery, "waitForSpace"> {
   readonly onClose: (watcher: Watcher) => void;
 }
 
-/** The maximum number of events per batch, and the approximate limit on the size of their payloads. */
+/** The maximum number of events per batch, and the limit on the size of their payloads, unless there is only one. */
 const eventsMax = 1_000;
 const bytesMax = 1024 * 1024;
 /** The heap of an event on its way to the client, without its key and payload. */
@@ -27,7 +27,17 @@ const eventBytes = 400;
 /** The number of payloads that are read together. */
 const concurrentLoadsMax = 32;
 
+/** A change with a larger payload is not withheld, because a watcher may wait for long between two batches. */
+const withheldBytesMax = 16 * 1024;
+
 const emptyPayload = new Uint8Array(0);
+
+/** The log entries of a batch, the position that they reach, and the size of their keys and payloads. */
+interface Batch {
+  readonly entries: readonly LogEntry[];
+  readonly upTo: number;
+  readonly bytes: number;
+}
 
 type Change = Extract<WatchEvent, { readonly kind: "put" | "delete" }>;
 
@@ -53,6 +63,8 @@ export class Watcher implements Watch {
    * follows.
    */
   #withheld: Change | undefined;
+  /** Whether the last change was sent with `more` instead. Another must then follow, even a needless deletion. */
+  #owesChange = false;
   /** Whether a synced or a progress event is ready to be sent. Each is delivered after all changes that precede it. */
   #isSyncedDue = false;
   #isProgressDue = false;
@@ -110,6 +122,7 @@ export class Watcher implements Watch {
   fail(end: OperationError | "closed"): void {
     if (this.#end !== undefined) return;
     this.#end = end;
+    void this.#options.reserve?.(0);
     this.#wake?.();
     this.#options.onClose(this);
   }
@@ -138,20 +151,24 @@ export class Watcher implements Watch {
 
   async #next(): Promise<readonly WatchEvent[] | undefined> {
     try {
+      const { waitForSpace, reserve, pacer } = this.#options;
+      void reserve?.(0);
       for (;;) {
         if (this.#end === "closed") return undefined;
         if (this.#end !== undefined) throw this.#end;
-        const { waitForSpace, pacer } = this.#options;
-        const turn = this.#hasMore ? (waitForSpace?.() ?? pacer?.waitForTurn()) : undefined;
-        if (turn !== undefined) {
-          await turn;
+        const space = this.#hasMore ? waitForSpace?.() : undefined;
+        if (space !== undefined) void reserve?.(0);
+        const turn = space ?? (this.#hasMore ? pacer?.waitForTurn() : undefined);
+        const result = turn === undefined ? this.#takeEvents() : { turn };
+        if ("turn" in result) {
+          await result.turn;
           continue;
         }
-        const result = this.#takeEvents();
         // Avoid an unnecessary await: the events are usually available synchronously, and this runs thousands of times
         // per second.
         const events = result instanceof Promise ? await (pacer?.trackLoad(result) ?? result) : result;
         if (this.#end === undefined && events.length > 0) return events;
+        void reserve?.(0);
         if (this.#end !== undefined || this.#hasMore) continue;
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
@@ -168,25 +185,39 @@ export class Watcher implements Watch {
     return this.#isOpen && (hasMarker || this.#options.rangeLearner.view.last > this.#at);
   }
 
-  #takeEvents(): readonly WatchEvent[] | Promise<readonly WatchEvent[]> {
+  #takeEvents(): readonly WatchEvent[] | Promise<readonly WatchEvent[]> | { readonly turn: Promise<void> } {
     const { view } = this.#options.rangeLearner;
     if (this.#at > 0 && this.#at < view.forgotten) this.#reset();
     if (!this.#isOpen) return [];
+    const before = this.#at;
+    const { entries, upTo, bytes } = this.#selectBatch();
+    const turn = this.#options.reserve?.(bytes);
+    if (turn !== undefined) return { turn };
     const events: WatchEvent[] = [];
     if (this.#isReset) events.push({ kind: "reset", position: this.#options.formatPosition(0) });
     this.#isReset = false;
-    const before = this.#at;
     if (before === 0) this.#prunedAt = view.last;
-    const { places: entries, upTo } = view.changesAfter(before, eventsMax);
     if (!entries.every((entry) => this.#isPayloadAvailable(entry)))
       return this.#loadEvictedEvents(events, entries, upTo);
-    let bytes = 0;
-    for (const entry of entries) {
-      if (bytes >= bytesMax) break;
-      bytes += this.#addEvent(events, entry, before, entry.known.content.payload);
-      this.#at = entry.at;
+    for (const entry of entries) this.#addEvent(events, entry, before, entry.known.content.payload);
+    return this.#finishBatch(events, upTo);
+  }
+
+  #selectBatch(): Batch {
+    const { rangeLearner, keysOnly } = this.#options;
+    const { places: entries, upTo } = rangeLearner.view.changesAfter(this.#at, eventsMax);
+    let [keyBytes, payloadBytes, count] = [0, 0, 0];
+    for (const { known } of entries) {
+      const { payload, evictedBytes = bytesMax } = known.content;
+      const added = keysOnly || !known.isPresent ? 0 : (payload?.length ?? evictedBytes);
+      if (payloadBytes >= bytesMax || (count > 0 && payloadBytes + added > bytesMax)) break;
+      keyBytes += known.key.length;
+      payloadBytes += added;
+      count++;
     }
-    return this.#finishBatch(events, entries, upTo);
+    const bytes = keyBytes + payloadBytes;
+    if (count === entries.length) return { entries, upTo, bytes };
+    return { entries: entries.slice(0, count), upTo: (entries[count - 1] as LogEntry).at, bytes };
   }
 
   /** Reads evicted payloads in batches. */
@@ -196,24 +227,19 @@ export class Watcher implements Watch {
     upTo: number,
   ): Promise<readonly WatchEvent[]> {
     const before = this.#at;
-    for (let [start, bytes] = [0, 0]; start < entries.length && bytes < bytesMax;) {
-      // A payload may exceed a mebibyte, so size the next batch by the average of the payloads loaded so far.
-      const fitting = start === 0 ? 1 : Math.ceil(((bytesMax - bytes) * start) / Math.max(bytes, 1));
-      const batch = entries.slice(start, start + Math.min(concurrentLoadsMax, fitting));
-      start += batch.length;
+    for (let start = 0; start < entries.length; start += concurrentLoadsMax) {
+      const batch = entries.slice(start, start + concurrentLoadsMax);
       const payloads = await Promise.all(batch.map((entry) => this.#payloadOf(entry)));
-      for (const [index, entry] of batch.entries()) bytes += this.#addEvent(events, entry, before, payloads[index]);
-      this.#at = (batch.at(-1) as LogEntry).at;
+      for (const [index, entry] of batch.entries()) this.#addEvent(events, entry, before, payloads[index]);
     }
-    return this.#finishBatch(events, entries, upTo);
+    return this.#finishBatch(events, upTo);
   }
 
   /** Appends the synced and progress events that are due, if the batch has caught up with the view. */
-  #finishBatch(events: WatchEvent[], entries: readonly LogEntry[], upTo: number): readonly WatchEvent[] {
+  #finishBatch(events: WatchEvent[], upTo: number): readonly WatchEvent[] {
     const { view } = this.#options.rangeLearner;
-    if (entries.length > 0 && this.#at < (entries.at(-1) as LogEntry).at) return events;
     this.#at = upTo;
-    if (upTo < view.last) return events;
+    if (upTo < view.last) return this.#sendLargeWithheld(events);
     if (this.#withheld !== undefined) events.push(this.#withheld);
     this.#withheld = undefined;
     this.#isPartial = false;
@@ -230,11 +256,20 @@ export class Watcher implements Watch {
     return events;
   }
 
+  #sendLargeWithheld(events: WatchEvent[]): readonly WatchEvent[] {
+    const withheld = this.#withheld;
+    if (withheld?.kind !== "put" || withheld.current.payload.length <= withheldBytesMax) return events;
+    this.#withheld = undefined;
+    this.#owesChange = true;
+    return [...events, { ...withheld, more: true }];
+  }
+
   /** Resets the watch, because it may have missed deletions that are no longer remembered. */
   #reset(): void {
     this.#at = 0;
     this.#caughtUpAt = 0;
     this.#withheld = undefined;
+    this.#owesChange = false;
     this.#isReset = true;
     this.#isOpen = false;
     this.#options.rangeLearner.requestProgress(this.#grantSynced, this.#isWatching);
@@ -256,37 +291,32 @@ export class Watcher implements Watch {
     return this.#isPayloadAvailable(entry) ? entry.known.content.payload : await this.#options.loadPayload(entry.known);
   }
 
-  /**
-   * Adds the event for a log entry and returns the size of its payload. Skips a key that was both created and deleted,
-   * or that has changed again since.
-   */
-  #addEvent(events: WatchEvent[], entry: LogEntry, before: number, payload: Uint8Array | undefined): number {
+  /** Adds the event for a log entry. Skips a key that was both created and deleted, or that has changed again since. */
+  #addEvent(events: WatchEvent[], entry: LogEntry, before: number, payload: Uint8Array | undefined): void {
     const { formatPosition, keysOnly } = this.#options;
     const { at, known } = entry;
-    if (!isLatestChange(entry)) return 0;
+    if (!isLatestChange(entry)) return;
     const { key, isPresent, content } = known;
     if (known.transactionAt > this.#caughtUpAt) this.#isPartial = true;
     if (!isPresent) {
       // An earlier batch may have skipped a deletion, because the key had changed again.
       const mayBeKnown = wasPresentAt(known, before) || wasCreatedOrDeletedIn(known, this.#prunedAt, before);
-      if (mayBeKnown) this.#appendChange(events, { kind: "delete", key, position: formatPosition(at) });
-      return 0;
+      if (mayBeKnown || this.#owesChange)
+        this.#appendChange(events, { kind: "delete", key, position: formatPosition(at) });
+      return;
     }
-    if (keysOnly) {
-      this.#appendChange(events, putEventOf(known, emptyPayload, formatPosition(at)));
-      return 0;
-    }
-    if (payload === undefined) return 0;
+    if (keysOnly) return this.#appendChange(events, putEventOf(known, emptyPayload, formatPosition(at)));
+    if (payload === undefined) return;
     const put = known.put ?? putEventOf(known, copyForCaller(payload), formatPosition(at));
     // All watchers of the range share the event, unless the payload was evicted.
     if (content.payload !== undefined) known.put = put;
     this.#appendChange(events, put);
-    return payload.length;
   }
 
   #appendChange(events: WatchEvent[], change: Change): void {
     const payloadBytes = change.kind === "put" ? change.current.payload.length : 0;
     this.#options.pacer?.charge(eventBytes + change.key.length + payloadBytes);
+    this.#owesChange = false;
     if (!this.#isPartial) return void events.push(change);
     if (this.#withheld !== undefined) events.push({ ...this.#withheld, more: true });
     this.#withheld = change;

@@ -276,6 +276,19 @@ it("R89: refuses a transaction as overloaded, not as too large, if the sizes of 
   await expect(invoke(txn, { compare: [], success, failure: [], preview: false })).rejects.toMatchObject(refused);
 });
 
+it("R89: rejects a read of too many large values as too large, although a slow disk cannot read all in time", async () => {
+  const { cluster, node, invoke } = await start(planWith({ unmeasured: 2 ** 10 }, { requestValuesBytes: 2_000_000 }));
+  await invoke(put, { key: "large", value: new Uint8Array(100_000) });
+  vi.spyOn(node.replica().internal, "sizeAtHand").mockReturnValue(undefined);
+  const current = { payload: new Uint8Array(100_000), revision: "", version: 1 };
+  const load = vi.spyOn(localIndex(node), "load").mockImplementation(() => cluster.sleep(150).then(() => [current]));
+  const success = times(128, (key) => ({ kind: "get", key: `${key}` }) as const);
+  await expect(invoke(txn, { compare: [], success, failure: [], preview: false })).rejects.toMatchObject({
+    reason: "VALUE_TOO_LARGE",
+  });
+  expect([load.mock.calls.length, busyLanes(node)]).toEqual([21, []]);
+});
+
 it("R89: a lane that is full for lack of a quorum says so, and reports no overload", async () => {
   const memory = planWith({ keys: 20 * smallBytes });
   const cluster = await VirtualCluster.of(["a", "b", "c"], { optionsOf: () => ({ memory }) });
@@ -322,6 +335,20 @@ describe("R89: unsent responses beyond their limit", () => {
     stalled.add(100_000);
     for (const onSent of times(10, () => slow.add(100_000))) await cluster.sleep(4_000).then(onSent);
     expect([aborted, busyLanes(node)]).toEqual([["stalled"], []]);
+  });
+
+  it("do not end a call at 2 Mbit/s, whose transport takes 1.4 MB at a time", async () => {
+    const { cluster, node } = await start(planWith({ sending: 100_000 }));
+    const abort = vi.fn<() => void>();
+    const unsent = node.gate.responses.open(abort);
+    unsent.add(7_000_000);
+    for (let step = 0; step < 5; step++) {
+      unsent.progress(1_400_000);
+      await cluster.sleep(5_600);
+    }
+    expect(abort).not.toHaveBeenCalled();
+    await cluster.sleep(15_000);
+    expect(abort).toHaveBeenCalledOnce();
   });
 });
 

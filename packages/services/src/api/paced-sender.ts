@@ -19,7 +19,7 @@ export class PacedSender<Response> {
   constructor(node: Pick<RequestContext, "clock" | "deadlines" | "gate">, stream: Stream<never, Response>) {
     this.#node = node;
     this.#stream = stream;
-    this.#unsent = countUnsent(node.gate, stream);
+    this.#unsent = countUnsent(node.gate.responses, stream);
     stream.onClose(() => this.#wake());
   }
 

@@ -16,10 +16,7 @@ export interface BackupSource {
 /** Writes a backup in its file format. It awaits each `write`, and rejects if that or the source does. */
 export type BackupEncoder = (source: BackupSource, write: (bytes: Uint8Array) => Promise<void>) => Promise<void>;
 
-/** The memory of one backup: the pages that are read ahead, and a block of the file with its compressed copies. */
-const backupBytes = 12 * 1024 * 1024;
-
-/** The backups that this node serves. Together they may use as much memory as one request, but one is always allowed. */
+/** The backups that this node serves, up to the number in its memory plan. */
 export class Backups {
   /** Undefined if the host has no file format, which needs the platform's compression. */
   readonly encode: BackupEncoder | undefined;
@@ -31,7 +28,7 @@ export class Backups {
   constructor(name: string, plan: MemoryPlan, encode: BackupEncoder | undefined) {
     this.encode = encode;
     this.#name = name;
-    this.#runningMax = Math.max(1, Math.floor(plan.requestValuesBytes / backupBytes));
+    this.#runningMax = plan.backups;
   }
 
   /** The snapshot time of the newest file that this process has sent completely, as Unix time; 0 if there is none. */

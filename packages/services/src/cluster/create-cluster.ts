@@ -23,6 +23,8 @@ import { Surveyor } from "./health/surveyor.ts";
 import { type BackupEncoder, Backups } from "./backups.ts";
 import type { HostDiagnostics } from "./host.ts";
 import type { Connect } from "./standby/port.ts";
+import type { Gate } from "../store/admission/gate.ts";
+import { gateConnections } from "./standby/gated-connection.ts";
 import { VoterProxy } from "./standby/voter-proxy.ts";
 
 /** The settings of a node for its part in the cluster. */
@@ -99,7 +101,7 @@ export function createCluster(
   const { access, watchers, lockWaiters } = store;
   const { code, deployment } = actors;
   const { version = "0.0.0", host = noDiagnostics, insecure = false, reconfigTimeoutMs = 10_000 } = options;
-  const { role, directory, relay, users } = createRoleServices(node, access, code, options);
+  const { role, directory, relay, users } = createRoleServices(node, store, code, options);
   const [diskCheck, probes, surveyor] = [new DiskCheck(base), new SharedProbes(base), new Surveyor()];
   const local = { ...base, version, code, deployment, diskCheck, probes, host };
   const autopilot = new Autopilot({ ...local, role, directory });
@@ -163,7 +165,7 @@ export function createCluster(
 /** Creates the services that track the role of this node, and that stand in for its replica while it is not a voter. */
 function createRoleServices(
   { base, attached }: LocalNode,
-  access: Access,
+  { access, gate }: { readonly access: Access; readonly gate: Gate },
   code: CodeStatus,
   { zone, connect = noConnection, token, peerKeys = () => undefined }: ClusterOptions,
 ) {
@@ -171,14 +173,17 @@ function createRoleServices(
   const shared = { ...base, role, access: () => access };
   const directory = new Directory({ ...shared, isVoter: () => role.current === "voter" });
   role.onChange(() => directory.refreshIfOutdated());
-  const relay = new VoterProxy({
-    ...shared,
-    directory,
-    connect,
-    token,
-    peerKeys,
-    machines: () => [...code.machines.keys()],
-  });
+  const relay = new VoterProxy(
+    {
+      ...shared,
+      directory,
+      connect: gateConnections({ clock: base.clock, gate }, connect),
+      token,
+      peerKeys,
+      machines: () => [...code.machines.keys()],
+    },
+    () => gate.hasPausedRelays,
+  );
   const users: UserSource = {
     read: async (deadline) => (role.relays ? relay.readUsers(deadline) : base.replica().read(accessRegister, deadline)),
     storeOfToken: (hash) => directory.storeOfToken(hash),

@@ -1,4 +1,5 @@
 import type { Sparse } from "../../../../apps/etcd/src/wire/codec.ts";
+import { FilterType } from "../../../../apps/etcd/src/wire/messages.ts";
 import { type Method, methods } from "../../../../apps/etcd/src/wire/methods.ts";
 import { type Encoding, type Http2Call, encodeBody } from "../../../cluster/support/http2-calls.ts";
 import { type Api, type Load, callAll, commonLoads, flood, floodHttp, largeValue, mebibyte } from "./loads.ts";
@@ -55,10 +56,21 @@ const readsOfManyKeys: Load = async (target) => {
   }));
 };
 
+/** One revision has the previous values of all deleted keys. Half of the watchers read none of it. */
+const watchesOfLargeDeletion: Load = async (target) => {
+  const range = { key: Buffer.from("watched-"), rangeEnd: Buffer.from("watched.") };
+  const puts = Array.from({ length: 16 }, (_, index) => etcdApi.put(`watched-${index}`, largeValue));
+  await callAll(target.urls[0], [...puts, callOf(methods.deleteRange, range)]);
+  const createRequest = { ...range, startRevision: 1, prevKv: true, filters: [FilterType.noput] };
+  const call = callOf(methods.watch, { createRequest });
+  await flood(target, { connections: 100 }, (caller) => (caller % 2 ? call : { ...call, stall: "unread" }));
+};
+
 export const etcdLoads: Readonly<Record<string, Load>> = {
   ...commonLoads(etcdApi),
   "refused nested transactions": nestedTransactions,
   "refused: unread results of many keys": readsOfManyKeys,
+  "refused: watches of a large deletion": watchesOfLargeDeletion,
   "JSON puts of large values": floodHttp(200, "POST", "/v3/kv/put", () =>
     JSON.stringify({ key: btoa("large"), value: largeValue.toString("base64") }),
   ),

@@ -1,19 +1,22 @@
-import { Readable } from "node:stream";
+import type { OutgoingHttpHeaders, ServerResponse } from "node:http";
 import type { FastifyReply } from "fastify";
 import { withTimeout } from "@quorate/primitives";
-import { encodeValueForJson } from "../../base/json-value.ts";
 import {
   type ErrorReason,
   type RequestContext,
+  type Reservation,
   type ServiceError,
   type Subscription,
+  type Unsent,
   type WatchNotification,
   type WatchRequest,
   anyUser,
   invalidArgument,
+  sizeOfEvent,
   startAuthorizedWatch,
 } from "@quorate/services/internal";
 import { sendErrorResponse } from "../adapter.ts";
+import { formatEvents } from "../event-stream.ts";
 import { booleanParameter, nonEmptyParameter, stringParameter } from "../query.ts";
 import { onceResponseClosed } from "../../net/response-close.ts";
 import { type Route, defineRoute } from "../route.ts";
@@ -25,8 +28,6 @@ const firstEventMs = 500;
 /** Tells a browser how soon to reconnect after the stream ends. */
 const retryHint = "retry: 500\n\n";
 const eventStream = "text/event-stream";
-/** Small events are batched up to this length. */
-const chunkLength = 64 * 1024;
 
 /** Errors that may not recur on a retry or on another node. */
 const transient: ReadonlySet<ErrorReason> = new Set([
@@ -66,10 +67,12 @@ export const watchRoute: Route = defineRoute({
       onceResponseClosed(reply.request.raw.socket, reply.raw, context.heap.openCall());
       // A browser that reconnects sends its last position, which is newer than the one in the URL.
       const after = (headers["last-event-id"] as string | undefined) || (query.after ?? "");
-      watch = startAuthorizedWatch(context, { ...request, keysOnly: query["keys-only"] ?? false, after });
+      const reservation = context.gate.watchEvents.reserve();
+      watch = startAuthorizedWatch(context, { ...request, keysOnly: query["keys-only"] ?? false, after, reservation });
       const first = watch.next();
       await arrivesWithin(context, first, firstEventMs);
-      sendEvents(context, reply, watch, first, request.machine === undefined ? "key" : "id");
+      const nameField = request.machine === undefined ? "key" : "id";
+      void new EventSender(context, reply, watch, reservation, nameField).run([first]);
     } catch (error) {
       watch?.close();
       void sendError(context, reply, error);
@@ -93,79 +96,73 @@ function parseWatchTarget(
   return { machine, name: machine === undefined ? key : id, prefix: query.prefix ?? "" };
 }
 
-function sendEvents(
-  node: RequestContext,
-  reply: FastifyReply,
-  watch: Subscription,
-  first: Promise<EventBatch>,
-  nameField: "key" | "id",
-): void {
-  const unregister = node.watchers.addStream(() => watch.close());
-  const end = (): void => {
-    unregister();
-    watch.close();
-  };
-  onceResponseClosed(reply.request.raw.socket, reply.raw, end);
-  // Stops nginx from buffering the events.
-  reply.header("x-accel-buffering", "no").type(eventStream);
-  void reply.send(Readable.from(streamEvents(node, watch, [first], nameField)));
-}
+/** Writes the events of a watch, which it polls only as fast as the client reads. */
+class EventSender {
+  readonly #node: RequestContext;
+  readonly #response: ServerResponse;
+  readonly #watch: Subscription;
+  readonly #reservation: Reservation;
+  readonly #nameField: "key" | "id";
+  readonly #unsent: Unsent;
+  #onWritten = (): void => {};
+  #isClosed = false;
 
-/**
- * Yields the text of the event stream. The watch is polled only as fast as the client reads. No variable here holds a
- * batch, or an idle watch would keep its values.
- */
-async function* streamEvents(
-  node: RequestContext,
-  watch: Subscription,
-  requested: Promise<EventBatch>[],
-  nameField: "key" | "id",
-): AsyncGenerator<string> {
-  yield retryHint;
-  try {
-    while (yield* streamBatch(node, requested.pop() ?? watch.next(), nameField));
-  } catch (error) {
-    // The status is already sent, so the stream just ends. A browser reconnects by itself.
-    node.log.debug({ err: error }, "HTTP watch ended with an error");
+  /** Starts the response. Throws if the node accepts no watches now. */
+  constructor(
+    node: RequestContext,
+    reply: FastifyReply,
+    watch: Subscription,
+    reservation: Reservation,
+    nameField: "key" | "id",
+  ) {
+    const { socket } = reply.request.raw;
+    const unregister = node.watchers.addStream(() => watch.close());
+    [this.#node, this.#response, this.#watch] = [node, reply.raw, watch];
+    [this.#reservation, this.#nameField] = [reservation, nameField];
+    this.#unsent = node.gate.watchEvents.open(() => socket.destroy());
+    // Stops nginx from buffering the events.
+    reply.header("x-accel-buffering", "no").type(eventStream).hijack();
+    reply.raw.writeHead(200, reply.getHeaders() as OutgoingHttpHeaders);
+    onceResponseClosed(socket, reply.raw, () => {
+      this.#isClosed = true;
+      unregister();
+      watch.close();
+      this.#unsent.close();
+      this.#onWritten();
+    });
   }
-}
 
-/** Yields heartbeats until a batch arrives, and then its text. Returns whether the watch continues. */
-async function* streamBatch(
-  node: RequestContext,
-  next: Promise<EventBatch>,
-  nameField: "key" | "id",
-): AsyncGenerator<string, boolean> {
-  while (!(await arrivesWithin(node, next, heartbeatMs))) yield ":\n\n";
-  const batch = await next;
-  let text = "";
-  for (const event of batch ?? []) {
-    text += formatEvent(event, nameField);
-    if (text.length < chunkLength) continue;
-    yield text;
-    text = "";
+  /** Never rejects. No variable here holds a batch, or an idle watch would keep its values. */
+  async run(requested: Promise<EventBatch>[]): Promise<void> {
+    try {
+      await this.#write(retryHint);
+      while (await this.#sendBatch(requested.pop() ?? this.#watch.next()));
+    } catch (error) {
+      // The status is already sent, so the stream just ends. A browser reconnects by itself.
+      this.#node.log.debug({ err: error }, "HTTP watch ended with an error");
+    }
+    this.#response.end();
   }
-  // Even an empty text displaces the previous one, which the stream keeps while it waits.
-  yield text;
-  return batch !== undefined;
-}
 
-function formatEvent(event: WatchNotification, nameField: "key" | "id"): string {
-  return `event: ${event.kind}\nid: ${event.position}\ndata: ${JSON.stringify(eventDataOf(event, nameField))}\n\n`;
-}
+  /** Writes heartbeats until a batch arrives, and then its events. Resolves with whether the watch continues. */
+  async #sendBatch(next: Promise<EventBatch>): Promise<boolean> {
+    while (!(await arrivesWithin(this.#node, next, heartbeatMs))) await this.#write(":\n\n");
+    const batch = await next;
+    if (batch === undefined) return false;
+    const release = this.#unsent.add(batch.reduce((sum, event) => sum + sizeOfEvent(event), 0));
+    void this.#reservation.resize(0);
+    for (const text of formatEvents(batch, this.#nameField)) if (!this.#isClosed) await this.#write(text);
+    release();
+    return true;
+  }
 
-/** Returns the same fields as a list entry. A browser ignores an event without data, so other event kinds get `{}`. */
-function eventDataOf(event: WatchNotification, nameField: "key" | "id"): object {
-  if (event.kind === "delete") return { [nameField]: event.name, more: event.more };
-  if (event.kind !== "put") return {};
-  const { name, value, revision, version, more } = event;
-  const content =
-    value === undefined ? {} : nameField === "key" ? encodeValueForJson(value) : { state: parseState(value) };
-  return { [nameField]: name, ...content, revision, version, more };
-}
-
-function parseState(value: Uint8Array): unknown {
-  return JSON.parse(Buffer.from(value).toString());
+  /** Resolves when the kernel has the text, or the response has closed. */
+  async #write(text: string): Promise<void> {
+    if (this.#isClosed) return;
+    const release = this.#unsent.add(text.length);
+    await new Promise<void>((resolve) => this.#response.write(text, (this.#onWritten = () => resolve())));
+    release();
+  }
 }
 
 /** EventSource never reconnects after a status other than 200, so a transient error is sent as an empty stream. */

@@ -1,6 +1,6 @@
 import { failoverLimits } from "@quorate/membership/internal";
 import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
-import { type MemoryPlan, connectionBytes, planMemory } from "@quorate/services/plan";
+import { type MemoryPlan, ampleMemoryBytes, connectionBytes, planMemory } from "@quorate/services/plan";
 import { isPriorityRegister, payloadLimits } from "@quorate/services/values";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
@@ -70,10 +70,17 @@ function windowEntriesMax(laneBytes: number): number {
 const reservedDescriptors = 64;
 
 /** Derives the connection limits from the open file limit and the available memory. */
-export function connectionLimits({ parts }: MemoryPlan): ConnectionLimits {
+export function connectionLimits({ parts, memoryBytes }: MemoryPlan): ConnectionLimits {
   const spare = 16;
   const descriptors = fileDescriptorLimit() - reservedDescriptors - spare;
-  return { clients: Math.max(spare, Math.min(descriptors, parts.connections / connectionBytes)), spare };
+  const clients = Math.max(spare, Math.min(descriptors, parts.connections / connectionBytes));
+  // Half of the kernel's part is left for its page tables and for what it receives.
+  const isLimited = process.platform === "linux" && memoryBytes < ampleMemoryBytes;
+  return {
+    clients,
+    spare,
+    unsentBytes: isLimited ? Math.max(16_384, Math.floor(parts.kernel / 2 / clients)) : undefined,
+  };
 }
 
 /** The limits and timeouts of the peer transport. */

@@ -51,21 +51,26 @@ export async function waitForState(
   };
   // However short the timeout is, the current state is checked.
   let cancelTimer = node.clock.after(node.requestTimeoutMs, expire);
+  // In the loop, its variables would keep the last state for as long as the call waits.
+  const checkBatch = async (): Promise<MatchedState | "closed" | undefined> => {
+    const events = await watch.next();
+    for (const event of events ?? []) {
+      const matched = matchEvent(event, patterns);
+      if (matched !== undefined) return matched;
+      if (event.kind !== "synced") continue;
+      isSynced = true;
+      cancelTimer();
+      cancelTimer = node.clock.after(Math.max(0, endMs - node.clock.now()), expire);
+    }
+    return events === undefined ? "closed" : undefined;
+  };
   let leave: (() => void) | undefined;
   try {
     leave = node.watchers.addStream(close);
     signal?.addEventListener("abort", close);
     if (signal?.aborted === true) close();
-    for (let events = await watch.next(); events !== undefined; events = await watch.next()) {
-      for (const event of events) {
-        const matched = matchEvent(event, patterns);
-        if (matched !== undefined) return matched;
-        if (event.kind !== "synced") continue;
-        isSynced = true;
-        cancelTimer();
-        cancelTimer = node.clock.after(Math.max(0, endMs - node.clock.now()), expire);
-      }
-    }
+    for (let found = await checkBatch(); found !== "closed"; found = await checkBatch())
+      if (found !== undefined) return found;
   } finally {
     signal?.removeEventListener("abort", close);
     leave?.();

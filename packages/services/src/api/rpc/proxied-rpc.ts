@@ -56,7 +56,7 @@ export async function proxyStream(
   if (guard !== undefined) await guard;
   const ended = new AbortController();
   let failure: ServiceError | undefined;
-  const unsent = countUnsent(gate, stream);
+  const unsent = countUnsent(method.path === Watch.Watch.path ? gate.watchEvents : gate.responses, stream);
   let latest: { readonly header: unknown; readonly at: number } | undefined;
   const send = (response: object, bytes: number, onSent?: () => void): void => {
     latest = { header: "header" in response ? response.header : null, at: clock.now() };

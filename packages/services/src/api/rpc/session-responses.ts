@@ -7,7 +7,7 @@ import {
   writeOwnerUrl,
   writeResponse,
 } from "@quorate/protos/codecs";
-import type { Unsent } from "../../store/admission/responses.ts";
+import { type Unsent, sliceBytes } from "../../store/admission/responses.ts";
 import type { Services } from "../../assembly/services.ts";
 import { ServiceError, toSessionFailure } from "../../store/base/error.ts";
 import { resultSizeOf } from "../../store/txn/txn.ts";
@@ -19,7 +19,7 @@ const messageBytesMax = 1024 * 1024;
 
 /**
  * Beyond this many unread bytes, or the node's limit if that is higher, a large result is replaced by an error. The gate
- * prevents that unless it could not know the size, as on a standby.
+ * prevents that unless it could not know the size.
  */
 const unreadBytesMin = 8 * 1024 * 1024;
 const largeBytes = 1024;
@@ -48,7 +48,7 @@ export class SessionResponses {
     this.#services = services;
     this.#stream = stream;
     this.#onSent = onSent;
-    this.#unsent = countUnsent(services.gate, stream);
+    this.#unsent = countUnsent(services.gate.responses, stream);
     this.#unreadMax = Math.max(unreadBytesMin, services.gate.plan.parts.sending);
   }
 
@@ -68,6 +68,8 @@ export class SessionResponses {
     this.#beginMessage();
     writeResponse(this.#writer, id, overflows ? overflowError(result, this.#unreadMax) : result);
     if (!this.#hasWrite && isKeyWrite(result)) this.#addOwnerHint();
+    // Only a written message is counted, and the gate admits the next large request in this turn.
+    if (bytes > sliceBytes) this.#flush();
   }
 
   /** Sends an empty message, unless others are on their way. */

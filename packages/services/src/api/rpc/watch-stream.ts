@@ -6,25 +6,24 @@ import {
   type WatchTold,
   isMalformed,
 } from "@quorate/protos/codecs";
+import { smallBytes } from "../../store/admission/cost.ts";
 import type { Unsent } from "../../store/admission/responses.ts";
 import type { RequestContext } from "../../assembly/services.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { startAuthorizedWatch } from "../watch.ts";
-import type { Subscription, WatchNotification } from "../../store/watch/watch.ts";
+import { type Subscription, type WatchNotification, sizeOfEvent } from "../../store/watch/watch.ts";
 import { type Stream, countUnsent, malformedError, toWireError } from "../operation.ts";
 import { headerIfReady } from "./header.ts";
 
 /** A message is sent once it reaches about this size, so it exceeds it by at most one large value. */
-const messageBytesMax = 1024 * 1024;
+const messageBytesMax = 256 * 1024;
 /**
- * No watch is polled while the client leaves this many bytes unread. Meanwhile the replica keeps the last state of each
- * key.
+ * No watch is polled while the client leaves this many bytes unread, or any while the node is short of memory for them.
+ * Meanwhile the replica keeps the last state of each key.
  */
-const unreadBytesMax = 4 * 1024 * 1024;
+const unreadBytesMax = 512 * 1024;
 /** An idle stream sends an empty message at this interval. */
 export const heartbeatMs = 1_000;
-/** The approximate size of an event without its key and value. */
-const eventBytes = 96;
 /**
  * The stream yields to the event loop after this many new watches. Thousands at once would delay the heartbeats until
  * the client reconnects, and creates all of them again.
@@ -62,7 +61,7 @@ export class WatchStream {
     this.ended = this.#ending.promise;
     this.#context = context;
     this.#stream = stream;
-    this.#unsent = countUnsent(context.gate, stream);
+    this.#unsent = countUnsent(context.gate.watchEvents, stream);
     this.#unregister = context.watchers.addStream(() => this.#announceDraining());
     stream.onClose(() => this.#end());
     stream.read(
@@ -128,8 +127,8 @@ export class WatchStream {
 
   readonly #waitForSpace = (): Promise<void> | undefined => {
     if (this.#isEnded) return undefined;
-    if (this.#unsent.bytes + this.#batchBytes < unreadBytesMax) return this.#context.gate.responses.waitForRoom();
-    return new Promise((resolve) => this.#blocked.push(resolve));
+    const bytesMax = this.#context.gate.watchEvents.isFull ? smallBytes : unreadBytesMax;
+    return this.#unsent.bytes < bytesMax ? undefined : new Promise((resolve) => this.#blocked.push(resolve));
   };
 
   /** Sends the events of a watch to the client until the watch ends. Never rejects. */
@@ -147,22 +146,20 @@ export class WatchStream {
 
   /** Resolves with whether the watch continues. In a loop, its variables would keep the last values of an idle watch. */
   async #forwardBatch(id: number, watch: Subscription): Promise<boolean> {
-    // A proxied watch does not call `waitForSpace`.
-    const space = this.#waitForSpace();
-    if (space !== undefined) await space;
     const events = await watch.next();
     if (events === undefined || this.#watches.get(id) !== watch) return false;
     for (const event of events) {
-      if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#queueEvent(id, toWireEvent(event));
+      if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#queueEvent(id, event);
     }
     return true;
   }
 
-  #queueEvent(id: number, event: WatchEvent): void {
-    const last = this.#batch.at(-1);
-    if (last?.id === id) last.events?.push(event);
-    else this.#batch.push({ id, events: [event] });
-    this.#batchBytes += eventBytes + (event.key?.length ?? 0) + ((event.value as Uint8Array | undefined)?.length ?? 0);
+  #queueEvent(id: number, event: WatchNotification): void {
+    const [last, bytes] = [this.#batch.at(-1), sizeOfEvent(event)];
+    if (last?.id === id) last.events?.push(toWireEvent(event));
+    else this.#batch.push({ id, events: [toWireEvent(event)] });
+    this.#batchBytes += bytes;
+    this.#unsent.add(bytes);
     if (this.#batchBytes >= messageBytesMax) this.#flush();
     else this.#scheduleFlush();
   }
@@ -189,9 +186,8 @@ export class WatchStream {
     const [watches, bytes] = [this.#batch, this.#batchBytes];
     this.#batch = [];
     this.#batchBytes = 0;
-    const release = this.#unsent.add(bytes);
     this.#write({ watches }, () => {
-      release();
+      this.#unsent.remove(bytes);
       if (this.#unsent.bytes < unreadBytesMax) for (const resume of this.#blocked.splice(0)) resume();
     });
   }
@@ -227,6 +223,7 @@ export class WatchStream {
     for (const watch of this.#watches.values()) watch.close();
     this.#watches.clear();
     this.#batch = [];
+    this.#unsent.remove(this.#batchBytes);
     for (const resume of this.#blocked.splice(0)) resume();
     if (error === undefined) this.#ending.resolve();
     else this.#ending.reject(error);

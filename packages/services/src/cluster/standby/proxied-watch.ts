@@ -4,6 +4,8 @@ import {
   type WatchRequest as Message,
   services,
 } from "@quorate/protos/codecs";
+import type { Gate } from "../../store/admission/gate.ts";
+import type { Unsent } from "../../store/admission/responses.ts";
 import type { Caller } from "../../store/auth/caller.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import type { VoterProxy } from "./voter-proxy.ts";
@@ -20,14 +22,18 @@ export interface ProxiedWatchContext {
   readonly caller: Caller;
   readonly relay: Pick<VoterProxy, "stream">;
   readonly watchers: Watchers;
+  readonly gate: Pick<Gate, "watchEvents">;
 }
 
 /** One watch that a voter serves, on a stream of its own. The voter checks the caller's permissions (G2). */
 export class ProxiedWatch implements Subscription {
   readonly #node: ProxiedWatchContext;
   readonly #request: WatchRequest;
-  /** The unread batches of events. The voter's stream is paused while several are queued. */
-  readonly #batches: { readonly events: readonly WatchNotification[]; readonly onRead: () => void }[] = [];
+  /** The unread batches of events. */
+  readonly #batches: { readonly events: readonly WatchNotification[]; readonly bytes: number }[] = [];
+  readonly #unsent: Unsent;
+  /** Lets the voter continue after the batches that were received, once the consumer has dealt with all of them. */
+  readonly #acknowledgements: (() => void)[] = [];
   readonly #ended = new AbortController();
   #send: ((message: Message) => void) | undefined;
   #wantsProgress = false;
@@ -38,6 +44,10 @@ export class ProxiedWatch implements Subscription {
     this.#node = node;
     this.#request = request;
     node.watchers.addWatch();
+    this.#unsent = node.gate.watchEvents.open(() => {
+      this.#batches.length = 0;
+      this.#end(new ServiceError("OVERLOADED", "the watch was ended because its events were not read; resume it"));
+    });
     const interrupt = (error: Error): void => this.#end(error);
     node.relay
       .stream(node.caller, Watch.path, this.#createDownstream(), true)
@@ -46,13 +56,15 @@ export class ProxiedWatch implements Subscription {
 
   async next(): Promise<readonly WatchNotification[] | undefined> {
     for (;;) {
-      const batch = this.#batches.shift();
-      batch?.onRead();
-      if (batch !== undefined) return batch.events;
+      const space = this.#request.waitForSpace?.();
+      if (space !== undefined) await space;
+      const events = this.#takeBatch();
+      if (events !== undefined) return events;
       if (this.#failure !== undefined) throw this.#failure;
       if (this.#ended.signal.aborted) return undefined;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
+        for (const acknowledge of this.#acknowledgements.splice(0)) acknowledge();
       });
     }
   }
@@ -64,7 +76,14 @@ export class ProxiedWatch implements Subscription {
 
   close(): void {
     this.#batches.length = 0;
+    this.#unsent.close();
     this.#end(undefined);
+  }
+
+  #takeBatch(): readonly WatchNotification[] | undefined {
+    const batch = this.#batches.shift();
+    if (batch !== undefined) this.#unsent.remove(batch.bytes);
+    return batch?.events;
   }
 
   #createDownstream(): Downstream {
@@ -89,8 +108,12 @@ export class ProxiedWatch implements Subscription {
     const events = watches.flatMap((watch) =>
       watch.events.map((event) => toNotification(event, this.#request.keysOnly)),
     );
-    if (events.length > 0) this.#batches.push({ events, onRead });
-    else onRead();
+    if (events.length === 0) onRead();
+    else {
+      this.#batches.push({ events, bytes: response.length });
+      this.#unsent.add(response.length);
+      this.#acknowledgements.push(onRead);
+    }
     const error = watches.find((watch) => watch.error !== null)?.error;
     if (error) this.#end(toCallError({ kind: "error", ...error }, header?.member ?? "the voter"));
     this.#wake();

@@ -2,8 +2,10 @@ import type { ServiceError } from "../../store/base/error.ts";
 import type { ClientCall, Metadata } from "./port.ts";
 import { type Callee, toCallError } from "./unary.ts";
 
-/** The voter's stream is paused while this many responses wait for the client. */
-const unsentMax = 4;
+/** The voter's stream is paused while this much waits for the client. */
+const unsentBytesMax = 32 * 1024;
+/** The memory of a response besides its bytes. */
+const responseBytes = 1024;
 
 /** The client's side of a proxied stream, in encoded messages. */
 export interface Downstream {
@@ -32,7 +34,7 @@ export function pipeStream(
   return new Promise((resolve, reject: (error: ServiceError) => void) => {
     const { signal, request } = client;
     let hasStarted = false;
-    let unsent = 0;
+    let unsentBytes = 0;
     const start = (): void => {
       hasStarted = true;
       onStart();
@@ -55,8 +57,13 @@ export function pipeStream(
         message(response) {
           if (signal.aborted) return;
           if (!hasStarted) start();
-          if (++unsent === unsentMax) call.pause();
-          client.write(response, () => void (unsent-- === unsentMax && call.resume()));
+          const bytes = responseBytes + response.length;
+          unsentBytes += bytes;
+          if (unsentBytes >= unsentBytesMax) call.pause();
+          client.write(response, () => {
+            unsentBytes -= bytes;
+            if (unsentBytes < unsentBytesMax) call.resume();
+          });
         },
         drained: () => client.resume(),
         ended(ending) {

@@ -50,6 +50,7 @@ export class VoterProxy {
   calls = 0;
   readonly #node: RegistrationContext;
   readonly #voters: Voters;
+  readonly #isPaused: () => boolean;
   /** The calls that may block for long. They are cancelled when the node stops. */
   readonly #blocking = new Set<UnaryCall<unknown>>();
   /** The latest session of each client. */
@@ -59,7 +60,9 @@ export class VoterProxy {
   #pending = 0;
   #isDraining = false;
 
-  constructor(node: RegistrationContext) {
+  /** `isPaused` tells whether responses are held back for lack of memory, which clients must not take for silence either. */
+  constructor(node: RegistrationContext, isPaused: () => boolean) {
+    this.#isPaused = isPaused;
     this.#node = node;
     this.#voters = new Voters(node);
     this.registration = new Registration(node, this.#voters);
@@ -179,7 +182,7 @@ export class VoterProxy {
   #scheduleTransferCheck(): () => void {
     return this.#node.clock.after(transferCheckMs, () => {
       this.#cancelTransferCheck = this.#pending > 0 ? this.#scheduleTransferCheck() : undefined;
-      if (this.isTransferring) for (const listener of this.#transferListeners) listener();
+      if (this.isTransferring || this.#isPaused()) for (const listener of this.#transferListeners) listener();
     });
   }
 
@@ -212,7 +215,9 @@ export class VoterProxy {
  */
 function throwReadError(error: unknown): never {
   const isLost = error instanceof ServiceError && error.reason === "OUTCOME_UNKNOWN";
-  throw isLost ? new ServiceError("NO_QUORUM", error.message) : error;
+  if (isLost) throw new ServiceError("NO_QUORUM", error.message);
+  const isDropped = error instanceof ServiceError && error.reason === "OVERLOADED";
+  throw isDropped ? new ServiceError(error.reason, error.message, error.metadata, "not-applied") : error;
 }
 
 /**

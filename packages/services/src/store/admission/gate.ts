@@ -16,7 +16,7 @@ import {
 import { Lane, type LaneOptions, type LaneUsage, Permit } from "./lane.ts";
 import type { MemoryPlan } from "./plan.ts";
 import { Responses } from "./responses.ts";
-import { RegisterSizes } from "./sizes.ts";
+import { type Measured, RegisterSizes } from "./sizes.ts";
 
 /**
  * `control` keeps the cluster alive: renewals, heartbeats, health checks and administration. `machines` can be slow, and
@@ -27,6 +27,8 @@ export type LaneName = "control" | "keys" | "machines";
 type DataLane = Exclude<LaneName, "control">;
 
 const kibibyte = 1024;
+/** What Node.js reads from a paused stream besides its flow control window, and the beginning of a message. */
+const readAheadBytes = 96 * kibibyte;
 
 /**
  * The congestion windows, in the memory of their work: 8 KiB for the smallest request, and 8 times the size of a large
@@ -50,16 +52,19 @@ export class Gate {
   readonly txnValuesBytes: number;
   readonly sizes: RegisterSizes;
   readonly responses: Responses;
+  /** Watches have memory of their own, so that those that are not read delay no request. */
+  readonly watchEvents: Responses;
   readonly #node: BaseContext;
   readonly #attached: () => Replica | undefined;
   readonly #receiving: Lane;
   readonly #unmeasured: Lane;
+  readonly #relaying: Lane;
   readonly #lanes: Readonly<Record<LaneName, Lane>>;
   readonly #large: Readonly<Record<DataLane, Lane>>;
   /** Only one background task at a time waits in a lane, so that a request does not wait for a whole backlog. */
   readonly #backgroundTurns = { keys: new Semaphore(1), machines: new Semaphore(1) };
   /** The registers that are being measured for a write. Later writes wait for the same result, and so stay in order. */
-  readonly #measuring = new Map<string, Promise<number>>();
+  readonly #measuring = new Map<string, Promise<Measured>>();
 
   constructor(node: BaseContext, attached: () => Replica | undefined, plan: MemoryPlan, valueBytesMax: number) {
     const { parts } = plan;
@@ -85,14 +90,17 @@ export class Gate {
       machines: createLarge("large-machines", parts.largeMachines),
     };
     this.sizes = new RegisterSizes(node, attached, valueBytesMax, this.#unmeasured);
-    this.responses = new Responses(node, parts.sending, () => {
+    this.responses = new Responses(node, "sending", parts.sending, () => {
       for (const lane of Object.values(this.#large)) lane.wake();
     });
+    this.watchEvents = new Responses(node, "watch-events", parts.watchEvents);
+    this.#relaying = create({ name: "relaying", bytesMax: plan.relayedBytes });
   }
 
   get usages(): readonly LaneUsage[] {
     const lanes = [...Object.values(this.#lanes), ...Object.values(this.#large)];
-    return [this.#receiving, ...lanes, this.#unmeasured, this.responses].map(({ usage }) => usage);
+    const outgoing = [this.#relaying, this.responses, this.watchEvents];
+    return [this.#receiving, ...lanes, this.#unmeasured, ...outgoing].map(({ usage }) => usage);
   }
 
   /** Whether there is memory for further messages. */
@@ -118,6 +126,25 @@ export class Gate {
   /** Returns the error for a request in a message for which there is no memory. */
   refuseMessage(): ServiceError {
     return this.#receiving.refuse();
+  }
+
+  get hasPausedRelays(): boolean {
+    return this.#relaying.usage.bytes > 0;
+  }
+
+  /** Counts what a paused call to a voter still receives, until the permit is released. Undefined if that does not fit. */
+  pauseRelayed(): Permit | undefined {
+    const bytes = this.plan.relayWindowBytes + readAheadBytes;
+    if (!this.#relaying.hasRoom(bytes)) return undefined;
+    const permit = new Permit(Number.POSITIVE_INFINITY, ignore);
+    this.#relaying.take(permit, bytes);
+    return permit;
+  }
+
+  /** Returns the error for a call to a voter that is ended for lack of memory. The voter may have run it. */
+  refuseRelayed(): ServiceError {
+    const { reason, message, metadata } = this.#relaying.refuse();
+    return new ServiceError(reason, message, metadata, "unknown");
   }
 
   /** See {@link Lane.refuseIfFull}. */
@@ -188,7 +215,7 @@ export class Gate {
     const { largest } = this.sizes;
     const written = writtenRegisterOf(permit.cost);
     let measured = this.#measuring.size > 0 && written !== undefined ? this.#measuring.get(written) : undefined;
-    let deadline = Number.POSITIVE_INFINITY;
+    const { requestValuesBytes } = this.plan;
     if (measured === undefined) {
       if (registers.length * largest <= smallBytes) return this.#place(permit, large, 0);
       const assumed = this.sizes.estimate(registers, largest);
@@ -199,19 +226,22 @@ export class Gate {
         if (unknownBytes > 0) this.#unmeasured.take((permit.extra = new Permit(0, ignore)), unknownBytes);
         return this.#place(permit, large, cached);
       }
-      deadline = (this.#node.clock.now() + permit.startBy) / 2;
-      measured = this.sizes.measure(registers, deadline);
+      // A request that may be too large cannot run on assumed sizes, so it can spend most of its time on finding out.
+      const waitMs = permit.startBy - this.#node.clock.now();
+      const deadline = permit.startBy + (assumed > requestValuesBytes ? waitMs / 2 : -waitMs / 2);
+      measured = this.sizes.measureUpTo(registers, requestValuesBytes, deadline);
       if (written !== undefined) {
         this.#measuring.set(written, measured);
         void measured.then(() => this.#measuring.delete(written));
       }
     }
-    void measured.then((bytes) => {
+    void measured.then(({ knownBytes, assumedBytes }) => {
       if (permit.isReleased) return;
+      if (knownBytes > requestValuesBytes) return this.#place(permit, large, knownBytes);
       // What was not read in time counts as the largest, which does not show that the request is too large.
-      if (bytes > this.plan.requestValuesBytes && this.#node.clock.now() >= deadline)
+      if (knownBytes + assumedBytes > requestValuesBytes || this.#node.clock.now() > permit.startBy)
         return permit.decide(this.#unmeasured.refuse());
-      this.#place(permit, large, bytes);
+      this.#place(permit, large, knownBytes + assumedBytes);
     });
   }
 
@@ -220,7 +250,9 @@ export class Gate {
     const { cost } = permit;
     const { requestValuesBytes } = this.plan;
     if (storedBytes > requestValuesBytes)
-      return permit.decide(this.#tooLargeError("the stored values of one request", requestValuesBytes, storedBytes));
+      return permit.decide(
+        this.#tooLargeError("the stored values of one request", requestValuesBytes, storedBytes, true),
+      );
     if (cost.registers.length > 1 && cost.valueBytes > this.txnValuesBytes)
       return permit.decide(this.#tooLargeError("the values in a transaction", this.txnValuesBytes, cost.valueBytes));
     const readBytes = storedBytes + (cost.entries === 0 ? 0 : pageBytesOf(cost, this.sizes.largest));
@@ -236,9 +268,9 @@ export class Gate {
     large.enter(permit, overheadOf(cost) + ownBytes);
   }
 
-  #tooLargeError(what: string, bytesMax: number, bytes: number): ServiceError {
+  #tooLargeError(what: string, bytesMax: number, bytes: number, isPartial = false): ServiceError {
     const [limit, actual] = [String(bytesMax), String(bytes)];
-    const problem = `${what} must total at most ${limit} bytes on ${this.#node.name}, got ${actual}`;
+    const problem = `${what} must total at most ${limit} bytes on ${this.#node.name}, got ${isPartial ? "at least " : ""}${actual}`;
     const advice = "use fewer keys per request, or give the nodes more memory";
     return new ServiceError("VALUE_TOO_LARGE", `${problem}; ${advice}`, { limit, actual });
   }

@@ -3,7 +3,7 @@
 const mebibyte = 1024 * 1024;
 
 /** The baseline of a node: its source and compiled code, loaded modules and native libraries. */
-const programBytes = 52 * mebibyte;
+const programBytes = 50 * mebibyte;
 /** The part of that which is on the JavaScript heap. */
 const programHeapBytes = 28 * mebibyte;
 /** Two state machine processes, one of them a spare, and the copies of states that the node exchanges with them. */
@@ -12,6 +12,10 @@ const sandboxBytes = 136 * mebibyte;
 export const connectionBytes: number = 48 * 1024;
 /** The approximate memory of a new stream, on the heap and in the allocator. */
 const streamBytes = 16 * 1024;
+/** The memory of one backup: the pages that are read ahead, and a block of the file with its compressed copies. */
+const backupBytes = 12 * mebibyte;
+/** Their memory is set aside although it is rarely used, and more of them would only share the disk. */
+const backupsMax = 3;
 /** With less memory than this, a node trades speed for memory. */
 export const ampleMemoryBytes: number = 1024 * mebibyte;
 
@@ -45,6 +49,8 @@ const sharedParts = {
   unmeasured: [2, 256],
   /** Responses that the clients have not read. */
   sending: [2, 512],
+  /** The same for the events of watches, from before they are read from the store. */
+  watchEvents: [2, 512],
 } as const;
 
 /** The parts that are on the JavaScript heap. */
@@ -57,6 +63,8 @@ const heapParts = [
   "keys",
   "machines",
 ] as const;
+/** The parts that only the replication of registers uses. */
+const voterParts = ["lists", "writeBuffers", "acceptorQueue", "peerQueues", "unmeasured"] as const;
 /** By default, the heap is at least 40% of the memory. */
 const memoryPerHeapByte = 2.5;
 /** The limits that follow from `stateBytes` add up to this many times as much. */
@@ -64,7 +72,8 @@ const statePerLimit = 3 / 2;
 const stateBytesMin = 6 * mebibyte;
 
 type SharedPart = keyof typeof sharedParts;
-type FixedPart = "kernel" | "program" | "sandbox" | "youngGeneration" | "packedRegisters" | "connections" | "state";
+type FixedPart =
+  "kernel" | "program" | "sandbox" | "youngGeneration" | "packedRegisters" | "connections" | "state" | "backups";
 
 const weights = sum(Object.values(sharedParts).map(([weight]) => weight));
 
@@ -86,13 +95,19 @@ export interface MemoryPlan {
   readonly stateBytes: number;
   /** The most that the stored values of one request may total. Such a request runs alone in its lane. */
   readonly requestValuesBytes: number;
+  /** The backups that the node serves at a time. */
+  readonly backups: number;
   /** The new streams of all connections in one turn of the event loop. */
   readonly streams: number;
+  /** The flow control window of a call that is relayed to a voter. */
+  readonly relayWindowBytes: number;
+  /** The windows of all such calls that are paused. A node that relays is no voter, so they take a voter's parts. */
+  readonly relayedBytes: number;
 }
 
 /** Divides the memory of a node. */
 export function planMemory({ memoryBytes, heapBytes = memoryBytes, hasSandbox = false }: Resources): MemoryPlan {
-  const { parts, spareBytes } = divide(memoryBytes, hasSandbox);
+  const { parts, spareBytes, requestValuesBytes, backups } = divide(memoryBytes, hasSandbox);
   // A lowered heap limit shrinks what is on the heap. The sandbox uses none of it.
   const forHeap = divide(memoryPerHeapByte * heapBytes, false).parts;
   for (const name of heapParts) parts[name] = Math.min(parts[name], forHeap[name]);
@@ -102,7 +117,9 @@ export function planMemory({ memoryBytes, heapBytes = memoryBytes, hasSandbox = 
     throw new Error(`internal error: the memory plan needs ${totalBytes} of ${memoryBytes} bytes`);
   const stateBytes = Math.floor(parts.state / statePerLimit);
   const streams = Math.floor(Math.min(2 ** 20, spareBytes / 6 / streamBytes));
-  return { memoryBytes, parts, stateBytes, requestValuesBytes: Math.floor(spareBytes / 8), streams };
+  const relayWindowBytes = memoryBytes < ampleMemoryBytes ? mebibyte / 16 : mebibyte;
+  const relayedBytes = sum(voterParts.map((name) => parts[name]));
+  return { memoryBytes, parts, stateBytes, requestValuesBytes, backups, streams, relayWindowBytes, relayedBytes };
 }
 
 /** The least memory of a node. */
@@ -130,14 +147,27 @@ function divide(memory: number, hasSandbox: boolean) {
   const affordable = 128 + thirdBytes / connectionBytes;
   const state = stateBytesMin + thirdBytes;
   const connections = connectionBytes * Math.floor(Math.min(affordable, memory / (mebibyte / 4)));
-  const unit = (spareBytes - connections - state) / weights;
+  const requestValuesBytes = Math.floor(spareBytes / 8);
+  const backups = Math.min(backupsMax, Math.max(1, Math.floor(requestValuesBytes / backupBytes)));
+  // The smallest nodes cannot set a whole backup aside. Theirs also uses what the other parts leave free.
+  const surplusBytes = spareBytes - connections - state - weights * mebibyte;
+  const backupsBytes = Math.floor(Math.min(backups * backupBytes, surplusBytes / 2));
+  const unit = (spareBytes - connections - state - backupsBytes) / weights;
   const shares = Object.entries(sharedParts).map(([name, [weight, mebibytesMax]]) => [
     name,
     Math.floor(Math.min(weight * unit, mebibytesMax * mebibyte)),
   ]);
   return {
-    parts: { ...fixed, connections, state, ...(Object.fromEntries(shares) as Record<SharedPart, number>) },
+    parts: {
+      ...fixed,
+      connections,
+      state,
+      backups: backupsBytes,
+      ...(Object.fromEntries(shares) as Record<SharedPart, number>),
+    },
     spareBytes,
+    requestValuesBytes,
+    backups,
   };
 }
 

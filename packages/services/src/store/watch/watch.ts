@@ -1,5 +1,7 @@
 import type { KeyRange, Watch, WatchEvent, WatchFilter, WatchQuery } from "@quorate/replica";
 import { keyAfter, withPrefix } from "@quorate/replica/internal";
+import type { Gate } from "../admission/gate.ts";
+import type { Reservation } from "../admission/responses.ts";
 import type { AuthContext } from "../auth/context.ts";
 import { type BaseContext, keyBytesMax } from "../base/context.ts";
 import { invalidArgument } from "../base/error.ts";
@@ -9,6 +11,7 @@ import type { Watchers } from "./watchers.ts";
 /** The dependencies of watches. */
 export interface WatchContext extends BaseContext, AuthContext {
   readonly watchers: Watchers;
+  readonly gate: Pick<Gate, "watchEvents">;
 }
 
 /** The target and options of a watch. */
@@ -23,6 +26,13 @@ export interface WatchRequest extends Pick<WatchQuery, "waitForSpace"> {
   readonly results?: boolean | undefined;
   /** The position of the last event received. If empty, the watch starts with the current contents. */
   readonly after: string;
+  /**
+   * Holds the memory of a batch until `next` is called again (R85). A consumer that may take long to do that passes its
+   * own, of `gate.watchEvents`, and releases it once it has counted the batch otherwise.
+   */
+  readonly reservation?: Reservation;
+  /** The same for a change that is held back between two batches. A consumer that no timeout can end passes its own. */
+  readonly withheldReservation?: Reservation;
 }
 
 /**
@@ -54,6 +64,15 @@ export interface Subscription {
   /** Requests a progress event, which confirms that every write acknowledged before this call has been reported. */
   progress(): void;
   close(): void;
+}
+
+/** The approximate size of an event without its name and value. */
+const eventBytes = 96;
+
+/** The approximate size of an event in a message. */
+export function sizeOfEvent(event: WatchNotification): number {
+  if (event.kind === "put") return eventBytes + event.name.length + (event.value?.length ?? 0);
+  return eventBytes + (event.kind === "delete" ? event.name.length : 0);
 }
 
 /** Starts a watch without permission checks. Throws a ServiceError. */
@@ -90,6 +109,7 @@ export function watchRegisters(node: WatchContext, request: WatchRequest, target
   const { namespace, field, filter, wrap, decode } = target;
   const range = rangeOf(namespace, request, field);
   const { keysOnly, after, results = false, waitForSpace } = request;
+  const { resize: reserve } = request.reservation ?? node.gate.watchEvents.reserve();
   if (results && keysOnly) throw invalidArgument("results", "`results` cannot be combined with `keys_only`");
   if (after !== "") checkText("after", after, keyBytesMax);
   const { watchers } = node;
@@ -100,9 +120,15 @@ export function watchRegisters(node: WatchContext, request: WatchRequest, target
     isOpen = false;
   };
   try {
-    const watch = node
-      .replica()
-      .watch({ ...range, keysOnly, filter, waitForSpace, isQuiet: results, after: after === "" ? undefined : after });
+    const watch = node.replica().watch({
+      ...range,
+      keysOnly,
+      filter,
+      waitForSpace,
+      reserve,
+      isQuiet: results,
+      after: after === "" ? undefined : after,
+    });
     const source = wrap?.(watch) ?? watch;
     return {
       next: async () => {
