@@ -1,4 +1,5 @@
 import { smallBytes } from "../admission/cost.ts";
+import type { Reservation } from "../admission/responses.ts";
 import { instancePrefix } from "../base/instance-register.ts";
 import { hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission, requirePermission } from "../auth/context.ts";
@@ -43,11 +44,8 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
    * flag.
    */
   #withheld: Change | undefined;
-  /**
-   * A large change is not withheld, because nothing would count its memory (R85). If only hidden changes then complete
-   * its group, a reset ends it.
-   */
-  #group: "ended" | "open" | "unterminated" = "ended";
+  /** The memory of that change (R85). */
+  readonly #withheldMemory: Reservation;
   #wantsProgress = false;
   #isClosed = false;
 
@@ -56,6 +54,7 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
     this.#request = request;
     this.#begin = begin;
     this.#after = request.after;
+    this.#withheldMemory = request.withheldReservation ?? node.gate.watchEvents.reserve();
     this.#unsubscribe = node.access.onChange(() => this.#restartIfPermissionsChanged());
     try {
       if (node.access.isOff) this.#startInnerWatch();
@@ -83,8 +82,8 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
       // because filtering would silently skip changes.
       if (this.#node.caller.rights === undefined) this.#authorize();
       const readableEvents = this.#filterReadable(events);
+      this.#countWithheld();
       const suffix = this.#suffix;
-      if (this.#group === "unterminated") this.#restart();
       if (readableEvents.length > 0)
         return suffix === ""
           ? readableEvents
@@ -102,6 +101,15 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
     this.#isClosed = true;
     this.#unsubscribe();
     this.#inner?.close();
+    this.#countWithheld();
+  }
+
+  get #withheldBytes(): number {
+    return !this.#isClosed && this.#withheld?.kind === "put" ? (this.#withheld.value?.length ?? 0) : 0;
+  }
+
+  #countWithheld(): void {
+    void this.#withheldMemory.resize(this.#withheldBytes, true);
   }
 
   #authorize(): void {
@@ -116,10 +124,13 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
     this.#suffix = mayReadAll ? "" : suffixSeparator + hashOf(this.#readable).slice(0, 12);
     const [, position = "", suffix = ""] = /^(.*?)(~.*)?$/s.exec(this.#after) ?? [];
     const after = position === "" || suffix === this.#suffix ? position : resetPosition;
-    const inner = this.#begin(this.#node, { ...this.#request, after });
+    const { resize } = this.#request.reservation ?? this.#node.gate.watchEvents.reserve();
+    // Only the next batch frees a withheld change, so it must not wait for that memory.
+    const reservation = { resize: (bytes: number) => resize(bytes, this.#withheldBytes > smallBytes) };
+    const inner = this.#begin(this.#node, { ...this.#request, after, reservation });
     this.#inner = inner;
     this.#withheld = undefined;
-    this.#group = "ended";
+    this.#countWithheld();
     if (this.#wantsProgress) inner.progress();
     return inner;
   }
@@ -128,14 +139,11 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
    * Restarts the watch if the readable range has changed, so that the client learns of new keys and drops revoked ones.
    */
   #restartIfPermissionsChanged(): void {
-    if (this.#inner !== undefined && this.#currentReadableRange() !== this.#readable) this.#restart();
-  }
-
-  #restart(): void {
+    if (this.#inner === undefined || this.#currentReadableRange() === this.#readable) return;
     const old = this.#inner;
     this.#inner = undefined;
     this.#after = resetPosition;
-    old?.close();
+    old.close();
   }
 
   #currentReadableRange(): string {
@@ -162,18 +170,12 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
       const isChange = event.kind === "put" || event.kind === "delete";
       const isHidden = isChange && !this.#mayReport(event);
       if (isHidden && event.more) continue;
-      if (isHidden) this.#group = this.#group === "ended" ? "ended" : "unterminated";
-      else if (event.kind !== "progress") this.#group = "ended";
       const withheld = this.#withheld;
       if (withheld !== undefined) readable.push(isHidden ? withoutMore(withheld) : withheld);
       this.#withheld = isChange && event.more ? event : undefined;
       if (!isHidden && this.#withheld === undefined) readable.push(event);
     }
-    const last = this.#withheld;
-    if (last?.kind !== "put" || (last.value?.length ?? 0) <= smallBytes) return readable;
-    this.#withheld = undefined;
-    this.#group = "open";
-    return [...readable, last];
+    return readable;
   }
 
   #mayReport(event: Change): boolean {
