@@ -1,5 +1,7 @@
+import type * as Ffi from "node:ffi";
+
 /** Returns `node:ffi`, without the warning that it is experimental, on which an operator cannot act. */
-export function loadFfi(): typeof import("node:ffi") {
+export function loadFfi(): typeof Ffi {
   const emitWarning = process.emitWarning.bind(process);
   process.emitWarning = () => {};
   try {

@@ -49,6 +49,18 @@ describe("R86: a large response of a voter", () => {
     expect(busyLanes(node)).toEqual([]);
   });
 
+  it("does not lose its window to a newer call between two messages", async () => {
+    const { cluster, begin, states } = await start();
+    const [first, second] = [begin(Session.Operate.path), begin(Session.Operate.path)];
+    begin(Session.Operate.path);
+    first.voter.message(message);
+    await cluster.sleep(1);
+    begin(Session.Operate.path);
+    second.voter.message(message);
+    second.voter.arriving?.(message.length);
+    expect(states()).toEqual(["receiving", "paused", "paused", "cancelled"]);
+  });
+
   it("ends its call if there is no memory for another paused one, or a unary call has waited for half of its time", async () => {
     const { cluster, begin, states, endings } = await start();
     const calls = [Session.Operate, Session.Operate, Standby.Call, Standby.Call].map(({ path }) => begin(path));

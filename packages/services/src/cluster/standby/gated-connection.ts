@@ -15,6 +15,9 @@ export interface GatedContext {
 
 const { Standby, Watch } = services;
 
+/** A call keeps the memory for its window between its large messages, or newer calls would end it before it is done. */
+const keepWindowMs = 1_000;
+
 /** Passes the responses of voters through the gate (R86). Only the voter knows their size in advance. */
 export function gateConnections(node: GatedContext, connect: Connect): Connect {
   const gated = (connection: NodeConnection): NodeConnection => ({
@@ -52,7 +55,9 @@ class GatedCall implements ClientCall {
   #arrivingBytes = 0;
   #state: "unreserved" | "waiting" | "reserved" | "ended" = "unreserved";
   #isPausedByReader = false;
-  #pause: Permit | undefined;
+  #isPaused = false;
+  #window: Permit | undefined;
+  #cancelWindowTimer: (() => void) | undefined;
   #cancelTimer: (() => void) | undefined;
   #refusal: SessionFailure | undefined;
 
@@ -127,12 +132,20 @@ class GatedCall implements ClientCall {
     if (this.#state === "unreserved" && this.#arrivingBytes > 0 && !this.#isPausedByReader) this.#reserve();
     if (this.#state === "ended") return;
     const mustPause = this.#state === "waiting" || this.#isPausedByReader;
-    if (mustPause === (this.#pause !== undefined)) return;
-    this.#pause?.release();
-    this.#pause = mustPause ? this.#node.gate.pauseRelayed() : undefined;
-    if (!mustPause) this.#call.resume();
-    else if (this.#pause === undefined) this.#refuse();
+    this.#cancelWindowTimer?.();
+    if (this.#window !== undefined && !mustPause && this.#arrivingBytes === 0)
+      this.#cancelWindowTimer = this.#node.clock.after(keepWindowMs, () => this.#releaseWindow());
+    if (mustPause === this.#isPaused) return;
+    this.#isPaused = mustPause;
+    if (!mustPause) return this.#call.resume();
+    this.#window ??= this.#node.gate.pauseRelayed();
+    if (this.#window === undefined) this.#refuse();
     else this.#call.pause();
+  }
+
+  #releaseWindow(): void {
+    this.#window?.release();
+    this.#window = undefined;
   }
 
   #reserve(): void {
@@ -158,7 +171,8 @@ class GatedCall implements ClientCall {
   #stop(): void {
     this.#state = "ended";
     this.#cancelTimer?.();
-    this.#pause?.release();
+    this.#cancelWindowTimer?.();
+    this.#releaseWindow();
     void this.#reservation.resize(0);
   }
 }
