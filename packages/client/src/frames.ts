@@ -17,7 +17,7 @@ export function frame(message: Uint8Array, flag: number = 0): Buffer {
 export class FrameReader {
   readonly #checkPrefix: (length: number, flag: number) => void;
   #header: Buffer | undefined;
-  #partial: { readonly flag: number; readonly message: Buffer; filled: number } | undefined;
+  #partial: { readonly flag: number; readonly length: number; message: Buffer; filled: number } | undefined;
 
   /** `checkPrefix` throws to reject a message before memory is allocated for it. */
   constructor(checkPrefix: (length: number, flag: number) => void) {
@@ -26,7 +26,7 @@ export class FrameReader {
 
   /** The memory that an incomplete message occupies. */
   get bufferedBytes(): number {
-    return this.#partial?.message.length ?? this.#header?.length ?? 0;
+    return this.#partial?.length ?? this.#header?.length ?? 0;
   }
 
   /** Returns the messages that the chunk completes. */
@@ -42,14 +42,20 @@ export class FrameReader {
         }
         const length = data.readUInt32BE(offset + 1);
         this.#checkPrefix(length, data.readUInt8(offset));
-        // A view would keep the socket's whole buffer alive.
-        this.#partial = { flag: data.readUInt8(offset), message: Buffer.allocUnsafe(length), filled: 0 };
+        // A view would keep the socket's whole buffer alive. The rest is allocated when it arrives: the caller may pause
+        // first, and an empty buffer that is filled much later hides that growth from the garbage collector.
+        const message = Buffer.allocUnsafe(Math.min(length, data.length - offset - headerBytes));
+        this.#partial = { flag: data.readUInt8(offset), length, message, filled: 0 };
         offset += headerBytes;
+      } else if (this.#partial.message.length < this.#partial.length) {
+        const start = this.#partial.message;
+        this.#partial.message = Buffer.allocUnsafe(this.#partial.length);
+        start.copy(this.#partial.message);
       }
       const copied = data.copy(this.#partial.message, this.#partial.filled, offset);
       offset += copied;
       this.#partial.filled += copied;
-      if (this.#partial.filled < this.#partial.message.length) break;
+      if (this.#partial.filled < this.#partial.length) break;
       frames.push(this.#partial);
       this.#partial = undefined;
     }
