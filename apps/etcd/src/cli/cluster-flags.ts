@@ -50,7 +50,7 @@ export async function connectCluster(flags: ClusterFlags): Promise<Client> {
     .map((url) => url.trim());
   try {
     const clusterId = process.env["QUORATE_CLUSTER_ID"]?.trim() || undefined;
-    const discovery = flags.discovery && !/^(false|0)$/.test(process.env["QUORATE_DISCOVERY"] ?? "");
+    const discovery = flags.discovery && readDiscovery(process.env["QUORATE_DISCOVERY"]?.trim() || "true");
     // A token would take precedence over the certificate.
     const token =
       (await readToken(flags, process.env)) ?? (cert === undefined ? await readOwnToken(process.env) : undefined);
@@ -79,4 +79,12 @@ export async function readToken(flags: ClusterFlags, env: NodeJS.ProcessEnv): Pr
 function parseNamespace(text: string): string {
   if (/^[\w.-]{1,64}$/.test(text)) return text;
   throw new InvalidArgumentError('It must be 1 to 64 letters, digits, ".", "_" or "-".');
+}
+
+function readDiscovery(text: string): boolean {
+  try {
+    return parseBoolean(text);
+  } catch {
+    throw new UsageError(`QUORATE_DISCOVERY must be true or false, got ${JSON.stringify(text)}`);
+  }
 }

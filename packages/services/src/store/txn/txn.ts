@@ -297,9 +297,9 @@ export async function readKeys(
   { keys, keysOnly, ...others }: PageQuery & { readonly keys: readonly string[]; readonly keysOnly: boolean },
   deadline: number,
 ): Promise<Page<ListedKey>> {
-  const { prefix, after, limit, reverse, mark } = others;
-  if (prefix !== "" || after !== "" || limit !== 0 || reverse || mark !== "") {
-    throw invalidArgument("keys", "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse` or `mark`");
+  const { prefix, after, limit, reverse, mark, release } = others;
+  if (prefix !== "" || after !== "" || limit !== 0 || reverse || mark !== "" || release === true) {
+    throw invalidArgument("keys", "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse`, `mark` or `release`");
   }
   for (const key of keys) checkText("key", key, keyBytesMax);
   const uniqueKeys = [...new Set(keys)];
