@@ -299,7 +299,10 @@ export async function readKeys(
 ): Promise<Page<ListedKey>> {
   const { prefix, after, limit, reverse, mark, release } = others;
   if (prefix !== "" || after !== "" || limit !== 0 || reverse || mark !== "" || release === true) {
-    throw invalidArgument("keys", "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse`, `mark` or `release`");
+    throw invalidArgument(
+      "keys",
+      "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse`, `mark` or `release`",
+    );
   }
   for (const key of keys) checkText("key", key, keyBytesMax);
   const uniqueKeys = [...new Set(keys)];

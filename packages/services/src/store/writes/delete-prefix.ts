@@ -62,14 +62,14 @@ export async function deletePrefix(node: TxnContext, request: PrefixDeletion, de
   return { deleted, next: formatDeletionCursor(prefix, after, last) };
 }
 
+/** If many deleted keys end the range, returns the one that the search reached in time. No key existed above it either. */
 async function findLastKey(node: TxnContext, prefix: string, deadline: number): Promise<string | undefined> {
-  // A page of deleted keys has no entries.
-  for (let after: string | undefined = ""; after !== undefined;) {
-    const { keys, next } = await listNames(node, { prefix, after, limit: 1, reverse: true, keysOnly: true }, deadline);
-    if (keys.length > 0) return keys[0];
-    after = next;
-  }
-  return undefined;
+  const { keys, next } = await listNames(
+    node,
+    { prefix, after: "", limit: 1, reverse: true, keysOnly: true },
+    deadline,
+  );
+  return keys[0] ?? next;
 }
 
 /** Lists a page without a snapshot. `after` and `next` are keys, not cursors. */
