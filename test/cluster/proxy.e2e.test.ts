@@ -224,18 +224,23 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
     expect(listed.status, listed.body).toBe(200);
   });
 
-  it("3,000 puts at once succeed or are refused, and another client keeps its lock", async (context) => {
-    const proxy = await start(context);
-    const held = await clientOf(proxy, { discovery: false }).lock("beside a burst");
-    const client = clientOf(proxy, { discovery: false });
-    const value = new Uint8Array(20_000);
-    const results = await Promise.allSettled(Array.from({ length: 3_000 }, (_, n) => client.put(`burst/${n}`, value)));
-    const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason as QuorateError] : []));
-    expect(errors.filter(({ reason, outcome }) => reason !== "OVERLOADED" || outcome !== "not-applied")).toEqual([]);
-    expect(errors.length).toBeLessThan(results.length);
-    expect(held.signal.aborted).toBe(false);
-    await held.release();
-  });
+  it.for([20_000, 80_000])(
+    "3,000 puts of %i bytes at once succeed or are refused, and another client keeps its lock",
+    async (bytes, context) => {
+      const proxy = await start(context);
+      const held = await clientOf(proxy, { discovery: false }).lock("beside a burst");
+      const client = clientOf(proxy, { discovery: false });
+      const value = new Uint8Array(bytes);
+      const results = await Promise.allSettled(
+        Array.from({ length: 3_000 }, (_, n) => client.put(`burst/${n}`, value)),
+      );
+      const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason as QuorateError] : []));
+      expect(errors.filter(({ reason, outcome }) => reason !== "OVERLOADED" || outcome !== "not-applied")).toEqual([]);
+      expect(errors.length).toBeLessThan(results.length);
+      expect(held.signal.aborted).toBe(false);
+      await held.release();
+    },
+  );
 
   it("serves at once after its TLS handshakes with all nodes have timed out", async (context) => {
     const proxy = await start(context);

@@ -112,6 +112,13 @@ export const proxiedStreamBytesMax = 1_048_576;
  */
 export const proxiedStreamMsMax = 30_000;
 
+/**
+ * How many session streams through a proxy run at once, not counting those older than `proxiedSessionTurnMs`. Each costs
+ * the proxy a connection to a node, and a burst of large writes would otherwise open hundreds.
+ */
+export const proxiedSessionsMax = 8;
+export const proxiedSessionTurnMs = 5_000;
+
 /** The idle timeout of a further connection that blocking calls have opened to a proxy. */
 export const spareConnectionIdleMs = 2_000;
 
@@ -139,6 +146,9 @@ export const pingAfterMs = 250;
 
 /** If a ping on a silent connection takes longer than this, a replacement connection is opened in parallel. */
 export const pingTimeoutMs = 100;
+
+/** A message that is incomplete for this long shows that its link is slow. */
+export const slowMessageMs = 100;
 
 /** The interval and timeout of keepalive pings on a connection in use. */
 export const keepaliveMs = 10_000;

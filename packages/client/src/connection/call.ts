@@ -18,6 +18,8 @@ export interface CallEvents {
 
 /** One gRPC call: a stream of encoded protobuf messages in each direction. */
 export interface Call {
+  /** Set if the call has to wait for its turn, which `drained` announces. */
+  readonly startsBlocked?: boolean;
   /** Sends a request message. Returns false if the caller should wait for `drained` before it sends more. */
   write(message: Uint8Array): boolean;
   /** Ends the request stream. Responses continue to arrive. */

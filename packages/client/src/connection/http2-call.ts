@@ -9,15 +9,18 @@ import { toError } from "@quorate/primitives";
 import { decodeErrorDetails, errorDetailsKey } from "@quorate/protos/calls";
 import { type Call, type CallEvents, type Ended, createFailure } from "./call.ts";
 import { FrameReader, frame } from "../frames.ts";
-import { unsentBytesMax } from "../limits.ts";
+import { slowMessageMs, unsentBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
 
 /** The callbacks of a call over HTTP/2. */
 interface Http2CallEvents extends CallEvents {
   /** The response headers arrived. */
   responded(headers: IncomingHttpHeaders): void;
-  /** A part of a response has arrived, or the empty message by which a node acknowledges a part of a request. */
-  progressed(): void;
+  /**
+   * A part of a response has arrived, or the empty message by which a node acknowledges a part of a request.
+   * `isSlow` is false until the message has been on its way for longer than on any fast link.
+   */
+  progressed(isSlow: boolean): void;
 }
 
 /** The gRPC status for an HTTP error from a proxy or other non-gRPC server. Codes and messages match grpc-js. */
@@ -40,6 +43,7 @@ export class Http2Call implements Call {
   private readonly frames = new FrameReader(rejectCompressed);
   /** Node.js defers the event for the response headers to the next tick, so data can overtake it on a busy connection. */
   private readonly earlyChunks: Buffer[] = [];
+  private messageBeganAt: number | undefined;
   private httpStatus: number | undefined;
   private trailers: IncomingHttpHeaders | undefined;
   private fault: Error | undefined;
@@ -114,7 +118,11 @@ export class Http2Call implements Call {
     if (this.fault !== undefined || this.httpStatus !== 200) return;
     try {
       const frames = this.frames.push(chunk);
-      if (this.frames.bufferedBytes > 0 || frames.at(-1)?.message.length === 0) this.events.progressed();
+      if (frames.length > 0) this.messageBeganAt = undefined;
+      if (this.frames.bufferedBytes > 0) {
+        const time = performance.now();
+        this.events.progressed(time - (this.messageBeganAt ??= time) >= slowMessageMs);
+      } else if (frames.at(-1)?.message.length === 0) this.events.progressed(true);
       for (const { message } of frames) this.events.message(message);
       if (this.frames.bufferedBytes > 0) this.events.arriving?.(this.frames.bufferedBytes);
     } catch (error) {

@@ -41,13 +41,16 @@ export class Http2Connection implements Connection {
   private retired = false;
   private timer: NodeJS.Timeout | undefined;
   private progressedAt: number = Number.NEGATIVE_INFINITY;
-  private readonly progressed = (): void => void (this.progressedAt = performance.now());
+  /** A proxy sends the calls to different nodes, so a busy one says nothing about the others unless the link is slow. */
+  private readonly progressed = (isSlow: boolean): void => {
+    if (isSlow || (!this.isProxied && this.streamsMax === undefined)) this.progressedAt = performance.now();
+  };
 
   private constructor(session: ClientHttp2Session, identity: Pick<Encryption, "token">) {
     this.session = session;
     this.identity = identity;
     // A node pings while it receives a large request, or relays one. The sender's buffers hide that progress.
-    session.on("ping", this.progressed);
+    session.on("ping", () => this.progressed(true));
   }
 
   /**

@@ -2,8 +2,9 @@ import { once } from "node:events";
 import { type ServerHttp2Session, type ServerHttp2Stream, createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { eventually } from "@quorate/harness/wait";
-import { services } from "@quorate/protos/calls";
+import { operatePath, services } from "@quorate/protos/calls";
 import { expect, it, onTestFinished } from "vitest";
+import { proxiedSessionsMax } from "../limits.ts";
 import type { Ended } from "./call.ts";
 import { http2Transport } from "./http2-transport.ts";
 
@@ -46,6 +47,19 @@ it("behind a limit on streams, all blocking calls reach the server, and a renewa
   for (const stream of waiting) respond(stream);
   expect(new Set(await Promise.all(blocked))).toEqual(new Set(["ok"]));
   await eventually(() => expect(sessions.size).toBe(0));
+});
+
+it("sessions take turns, so that a burst leaves streams for a renewal", async () => {
+  const { connection, waiting, call, respond } = await connectToServer(proxiedSessionsMax + 1);
+  const first = Array.from({ length: proxiedSessionsMax }, () => call({ path: operatePath }));
+  const turn = Promise.withResolvers<void>();
+  const last = connection.call(operatePath, undefined, { message() {}, drained: turn.resolve, ended() {} });
+  expect([last.startsBlocked, await call(Lease.KeepAlive)]).toEqual([true, "ok"]);
+  await eventually(() => expect(waiting).toHaveLength(proxiedSessionsMax));
+  for (const stream of waiting.splice(0)) respond(stream);
+  await Promise.all([...first, turn.promise]);
+  last.end();
+  await eventually(() => expect(waiting).toHaveLength(1));
 });
 
 it("if a proxy accepts no further connection, the excess calls are unsent and renewals continue", async () => {

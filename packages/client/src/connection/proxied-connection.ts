@@ -1,5 +1,5 @@
-import { services } from "@quorate/protos/calls";
-import { spareConnectionIdleMs } from "../limits.ts";
+import { operatePath, services } from "@quorate/protos/calls";
+import { proxiedSessionTurnMs, proxiedSessionsMax, spareConnectionIdleMs } from "../limits.ts";
 import type { Call, CallEvents } from "./call.ts";
 import type { CallMetadata, ConnectAttempt, Connection } from "./transport.ts";
 
@@ -20,7 +20,7 @@ interface Spare {
 /**
  * A connection through a proxy that limits the concurrent streams. A call beyond that limit waits for another to end,
  * so a renewal could wait behind calls that block until its lease has expired. Blocking calls therefore get half of
- * the streams, and as many further connections as they need.
+ * the streams, and as many further connections as they need. Sessions take turns.
  */
 export class ProxiedConnection implements Connection {
   readonly isProxied = true;
@@ -30,6 +30,9 @@ export class ProxiedConnection implements Connection {
   readonly #spares = new Set<Spare>();
   /** The blocking calls on the main connection. */
   #blockingCalls = 0;
+  #sessions = 0;
+  /** Starts the sessions that wait for their turn, oldest first. */
+  readonly #waitingSessions: (() => void)[] = [];
   #isRetired = false;
 
   constructor(main: Connection, streamsMax: number, dial: () => ConnectAttempt) {
@@ -48,6 +51,8 @@ export class ProxiedConnection implements Connection {
   }
 
   call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: CallMetadata): Call {
+    if (path === operatePath)
+      return this.#startSession(events, (counted) => this.#main.call(path, timeoutMs, counted, metadata));
     if (!blockingPaths.has(path)) return this.#main.call(path, timeoutMs, events, metadata);
     if (this.#blockingCalls < Math.floor(this.#streamsMax / 2)) {
       this.#blockingCalls++;
@@ -63,7 +68,7 @@ export class ProxiedConnection implements Connection {
     const start = (connection: Connection): Call => connection.call(path, timeoutMs, counted, metadata);
     return typeof spare.connection === "object"
       ? start(spare.connection)
-      : startWhenOpen(spare.attempt, start, counted);
+      : startWhenOpen(spare.attempt.ready, start, counted);
   }
 
   ping(onAlive: () => void): void {
@@ -80,6 +85,35 @@ export class ProxiedConnection implements Connection {
     this.#isRetired = true;
     this.#main.retire();
     for (const spare of this.#spares) if (spare.calls === 0) this.#closeSpare(spare);
+  }
+
+  #startSession(events: CallEvents, start: (events: CallEvents) => Call): Call {
+    let timer: NodeJS.Timeout | undefined;
+    const beginTurn = (): void => void (timer = setTimeout(endTurn, proxiedSessionTurnMs).unref());
+    const endTurn = (): void => {
+      if (timer === undefined) return;
+      clearTimeout(timer);
+      timer = undefined;
+      const next = this.#waitingSessions.shift();
+      if (next === undefined) this.#sessions--;
+      else next();
+    };
+    const counted = beforeEnd(events, endTurn);
+    if (this.#sessions < proxiedSessionsMax) {
+      this.#sessions++;
+      beginTurn();
+      return start(counted);
+    }
+    const turn = Promise.withResolvers<Connection>();
+    this.#waitingSessions.push(() => {
+      beginTurn();
+      turn.resolve(this.#main);
+    });
+    const startAndResume = (): Call => {
+      queueMicrotask(() => events.drained?.());
+      return start(counted);
+    };
+    return { ...startWhenOpen(turn.promise, startAndResume, counted), startsBlocked: true };
   }
 
   #takeSpare(): Spare {
@@ -126,12 +160,16 @@ function beforeEnd(events: CallEvents, onEnd: () => void): CallEvents {
   };
 }
 
-/** Returns a call that starts once the attempt succeeds. It ends as unsent if that fails, or if it is cancelled first. */
-function startWhenOpen(attempt: ConnectAttempt, start: (connection: Connection) => Call, events: CallEvents): Call {
+/** Returns a call that starts once there is a connection. It ends as unsent if there is none, or if it is cancelled first. */
+function startWhenOpen(
+  ready: ConnectAttempt["ready"],
+  start: (connection: Connection) => Call,
+  events: CallEvents,
+): Call {
   const queued: ((call: Call) => unknown)[] = [];
   let started: Call | undefined;
   let isCancelled = false;
-  void attempt.ready.then((connection) => {
+  void ready.then((connection) => {
     if (connection === undefined || isCancelled) return events.ended({ kind: "unsent" });
     started = start(connection);
     for (const action of queued.splice(0)) action(started);

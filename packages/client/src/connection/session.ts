@@ -87,6 +87,7 @@ export class Session {
       ended: (how) => this.handleStreamEnd(how),
     };
     this.stream = connection.call(operatePath, undefined, streamEvents, metadata);
+    this.blocked = this.stream.startsBlocked === true;
     this.scheduleTimeoutCheck(this.usedAt + sessionIdleMs);
   }
 
