@@ -239,7 +239,7 @@ export class Gate {
       if (permit.isReleased) return;
       if (knownBytes > requestValuesBytes) return this.#place(permit, large, knownBytes);
       // What was not read in time counts as the largest, which does not show that the request is too large.
-      if (knownBytes + assumedBytes > requestValuesBytes || this.#node.clock.now() > permit.startBy)
+      if (knownBytes + assumedBytes > requestValuesBytes || permit.startBy < this.#node.clock.now())
         return permit.decide(this.#unmeasured.refuse());
       this.#place(permit, large, knownBytes + assumedBytes);
     });
