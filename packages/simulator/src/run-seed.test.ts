@@ -129,10 +129,6 @@ describe("regressions found by simulation", () => {
 });
 
 describe("the contention phase", () => {
-  it("finishes an atomic read among five busy voters in time", async () => {
-    expect(describeViolations([await runSeed(129_008_717)])).toEqual([]);
-  });
-
   it("finishes every operation and a membership change in time", async () => {
     const plan = planWith(planOfSeed(firstSeed), { ...calm, changes: 0, locks: 0, contention: true });
     const result = await runSeed(firstSeed, { plan });

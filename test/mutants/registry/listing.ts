@@ -29,7 +29,7 @@ export const listing: readonly Mutant[] = [
         to: "false",
       },
     ],
-    killer: byTest("packages/simulator/src/run-seed.test.ts", "among five busy voters"),
+    killer: byTest("packages/simulator/src/atomic-read.test.ts", "among five busy voters"),
   },
   {
     name: "list-of-one-store",
