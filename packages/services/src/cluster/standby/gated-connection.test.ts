@@ -61,6 +61,18 @@ describe("R86: a large response of a voter", () => {
     expect(states()).toEqual(["receiving", "paused", "paused", "cancelled"]);
   });
 
+  it("waits only for its latest turn if a message has arrived in spite of the pause", async () => {
+    const { cluster, begin, states } = await start();
+    const [first, second] = [begin(Session.Operate.path), begin(Session.Operate.path)];
+    second.voter.message(message);
+    second.voter.arriving?.(message.length);
+    await cluster.sleep(1);
+    expect(states()).toEqual(["receiving", "paused"]);
+    first.voter.message(message);
+    await cluster.sleep(1);
+    expect(states()).toEqual(["receiving", "receiving"]);
+  });
+
   it("ends its call if there is no memory for another paused one, or a unary call has waited for half of its time", async () => {
     const { cluster, begin, states, endings } = await start();
     const calls = [Session.Operate, Session.Operate, Standby.Call, Standby.Call].map(({ path }) => begin(path));

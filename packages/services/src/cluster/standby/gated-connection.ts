@@ -60,6 +60,7 @@ class GatedCall implements ClientCall {
   #cancelWindowTimer: (() => void) | undefined;
   #cancelTimer: (() => void) | undefined;
   #refusal: SessionFailure | undefined;
+  #turn: Promise<void> | undefined;
 
   constructor(
     node: GatedContext,
@@ -155,8 +156,10 @@ class GatedCall implements ClientCall {
     if (turn === undefined) return;
     if (Number.isFinite(this.#waitsUntilMs))
       this.#cancelTimer = clock.after(Math.max(0, Number(this.#waitsUntilMs) - clock.now()), () => this.#refuse());
+    this.#turn = turn;
     void turn.then(() => {
-      if (this.#state !== "waiting") return;
+      // Resizing resolves the previous turn, which would resize again without end.
+      if (this.#state !== "waiting" || this.#turn !== turn) return;
       this.#cancelTimer?.();
       this.#state = "unreserved";
       this.#update();
