@@ -37,4 +37,12 @@ export const dueAlarms: readonly Mutant[] = [
     rewrites: [{ file: `${actors}/messages/deliver.ts`, from: "mayOverfill: true }", to: "mayOverfill: false }" }],
     killer: byTest(blockedTests, "a full outbox"),
   },
+  {
+    name: "stored-result-hides-message-cycle",
+    rule: "R83",
+    breaks:
+      "two instances wait for each other's messages for ever, because each expects its stored result to free space",
+    rewrites: [{ file: `${actors}/messages/apply.ts`, from: "runnableEffects(effects).length", to: "effects.length" }],
+    killer: byTest(blockedTests, "whose results wait too"),
+  },
 ];

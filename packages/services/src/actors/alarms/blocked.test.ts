@@ -104,6 +104,23 @@ describe("R83: work that waits for a due alarm does not keep the space that the 
     expect(await list()).toEqual([]);
   });
 
+  it("two instances whose results wait too exchange their messages", async () => {
+    const { state, cluster, expire, txn, pending } = await setUp();
+    const steps = Object.entries({ a: "b", b: "a" }).map(([id, to]) => {
+      const alarms = expire({ send: Array(700).fill(noteTo("other", "mail")) });
+      const work = { send: Array(400).fill(noteTo(to, "done")), effects: effectsOf(1, { onDone: "note" }), alarms };
+      return { kind: "execute", machine: "job", id, transition: "do", inputJson: JSON.stringify(work) } as const;
+    });
+    await txn(...steps);
+    const node = withCaller(cluster.node("n1"), system);
+    for (const id of ["a", "b"]) {
+      const result = { effectId: (await pending(id)).effects[0]!.id, output: '"done"' };
+      await completeEffect(node, `machine/job/${id}`, result, node.clock.now() + 5_000);
+    }
+    await cluster.sleep(60_000);
+    for (const id of ["a", "b"]) expect(await state(id)).toEqual(["expired", ...notes(401)]);
+  });
+
   it("a result becomes a failure if only that leaves space for the state, and its retry applies it", async () => {
     const { run, state, list, retry, firstId, cluster, drain, complete } = await setUp();
     const half = "x".repeat(Math.floor(cluster.node("n1").valueBytesMax * 0.45));
