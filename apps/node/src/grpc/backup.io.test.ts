@@ -52,8 +52,8 @@ function fakeSnapshot(pages: () => AsyncIterable<readonly BackupSnapshotEntry[]>
 }
 
 it("a backup stream delivers all entries, with the time, epoch and members of the snapshot", async () => {
-  const contents = ["a", "b", "c"].map((key): BackupEntry => {
-    return { key: `kv/${key}`, payload: Buffer.from(key), version: 7, tag: key === "b" ? "lease" : undefined };
+  const contents = ["kv/a", "kv/b", "other/c"].map((key): BackupEntry => {
+    return { key, payload: Buffer.from(key), version: 7, tag: key === "other/c" ? "tag" : undefined };
   });
   const entries = await toStoreEntries(contents);
   const { snapshot, closed } = fakeSnapshot(async function* () {

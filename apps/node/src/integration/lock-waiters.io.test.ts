@@ -101,7 +101,7 @@ describe("a REST lock waiter", () => {
   it("that is rejected without waiting does not renew its lease", async () => {
     const { replica, overRest, queue } = await setUp();
     expect(await overRest({ lease: "a" }).status).toBe(409);
-    expect(await overRest({ lease: "a", ttlMs: 5_000 }).status).toBe(409);
+    expect(await overRest({ lease: "a", ttlMs: 5_000 }).status).toBe(400);
     expect([replica.registers.get("time/lease/a")?.version, queue()]).toEqual([1, ["first"]]);
   });
 });
