@@ -39,8 +39,8 @@ describe("the OpenAPI document and the server", () => {
       if (range !== undefined) ranges.add(`${range.minimum} ${range.maximum}`);
       return value;
     });
-    // A lock request ignores its TTL if it names a lease, so only the service checks that range.
-    expect([...ranges]).toEqual(["1000 86400000", `1 ${2 ** 31}`]);
+    // A list reports the time that is left.
+    expect([...ranges].toSorted()).toEqual([`0 ${Number.MAX_SAFE_INTEGER}`, "1000 86400000"]);
     const statuses = [];
     for (const ttlMs of [999, 1_000, 86_400_000, 86_400_001]) {
       statuses.push((await request("POST", "/v1/leases", { payload: JSON.stringify({ ttlMs }) })).status);

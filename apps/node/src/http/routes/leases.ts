@@ -96,11 +96,7 @@ export const leaseRoutes: readonly Route[] = [
     body: defineJsonBody(
       {
         ttlMs: v.optional(
-          integer(
-            "The TTL of a new lease in milliseconds, between 1 second and 24 hours. Ignored with `lease`.",
-            1,
-            2 ** 31,
-          ),
+          ttl("The TTL of a new lease in milliseconds, between 1 second and 24 hours. Not with `lease`."),
         ),
         waitMs: v.optional(integer("How long to wait for the lock, in milliseconds.", 0, lockOperations.waitMsMax), 0),
         lease: v.optional(lease),

@@ -169,7 +169,7 @@ describe("quorate backup", () => {
     await save("expiring", [
       ...monday.slice(0, 2),
       createEntry("kv/l", "1", "a1"),
-      createEntry("kv/t", "1", "~ttl:5000"),
+      createEntry("kv/t", "1", "~ttl:+5000"),
       ...monday.slice(2),
     ]);
     const fakeWrite = () => ({ revision: "9.9.p.0", version: 1 });
