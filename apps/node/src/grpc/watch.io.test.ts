@@ -175,7 +175,10 @@ describe("a gRPC watch stream", () => {
     let taken = 0;
     replica.watch = (query) => ({
       ...watch(query),
-      next: async () => [{ kind: "put", key: `kv/${taken++}`, current, position: "p" }],
+      next: async () => {
+        await query.waitForSpace?.();
+        return [{ kind: "put", key: `kv/${taken++}`, current, position: "p" }];
+      },
     });
     const caller = (await startServer(node))();
     caller.stream.pause();
