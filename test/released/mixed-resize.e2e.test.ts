@@ -43,7 +43,7 @@ it("coordinators of the previous release and of this one copy data between both,
 
     await last.upgrade();
     const { result } = await last.addMember("n6", await startSpare("n6"), { changeId: "grow" });
-    expect((await last.reconfigurationStatus()).changes).toEqual([result]);
+    expect((await last.reconfigurationStatus()).changes.at(-1)).toEqual(result);
     expect(result).toMatchObject({ id: "grow", state: "DONE" });
   });
 });

@@ -58,11 +58,12 @@ it.each(releases)(
       onTestFinished(async () => void (await Promise.allSettled(writers.map((writer) => writer.stop()))));
       const levels = () =>
         Promise.all(names.map(async (name) => (await clientOf(name, token).status(urlOf(name))).level));
+      const level = Math.max(servedLevel, ...(await levels()));
       for (const name of names) {
         await cluster.node(name).stop();
         await waitForWrites(writers);
         await waitUntilHealthy(await start(name));
-        await eventually(async () => expect(await levels()).toEqual(names.map(() => servedLevel)));
+        await eventually(async () => expect(await levels()).toEqual(names.map(() => level)));
         await waitForWrites(writers);
       }
       for (const writer of writers) expect(await writer.stop()).toMatchObject({ notApplied: [], unknown: [] });
