@@ -40,6 +40,8 @@ export class SessionResponses {
    * to prefer for writes.
    */
   #hasWrite = false;
+  /** The part of the current batch that already counts as unsent. */
+  #countedBytes = 0;
   #isScheduled = false;
   #isEnded = false;
 
@@ -54,7 +56,7 @@ export class SessionResponses {
 
   /** The bytes that are batched or written, and not sent yet. */
   get unreadBytes(): number {
-    return this.#unsent.bytes + this.#writer.length;
+    return this.#unsent.bytes + this.#writer.length - this.#countedBytes;
   }
 
   add(id: number | string, result: SessionResult): void {
@@ -68,13 +70,13 @@ export class SessionResponses {
     this.#beginMessage();
     writeResponse(this.#writer, id, overflows ? overflowError(result, this.#unreadMax) : result);
     if (!this.#hasWrite && isKeyWrite(result)) this.#addOwnerHint();
-    // Only a written message is counted, and the gate admits the next large request in this turn.
-    if (bytes > sliceBytes) this.#flush();
+    // The gate admits the next large request in this turn, so a large result counts before its batch is written.
+    if (bytes > sliceBytes) this.#countBatch();
   }
 
   /** Sends an empty message, unless others are on their way. */
   announceProgress(): void {
-    if (!this.#isEnded && this.unreadBytes === 0 && !this.#stream.isClosed()) this.#send(noBytes, 1);
+    if (!this.#isEnded && this.unreadBytes === 0 && !this.#stream.isClosed()) this.#send(noBytes, this.#unsent.add(1));
   }
 
   announceDraining(): void {
@@ -86,6 +88,8 @@ export class SessionResponses {
   /** Drops the current batch, which may end in a partly encoded result. */
   discard(): void {
     this.#writer.reset();
+    this.#unsent.remove(this.#countedBytes);
+    this.#countedBytes = 0;
   }
 
   /** Sends the current batch and ignores later results. */
@@ -103,12 +107,20 @@ export class SessionResponses {
   #flush(): void {
     this.#hasWrite = false;
     if (this.#writer.length === 0) return;
+    if (this.#stream.isClosed()) return this.discard();
+    this.#countBatch();
+    this.#countedBytes = 0;
     const message = this.#writer.finish();
-    if (!this.#stream.isClosed()) this.#send(message, message.length);
+    const bytes = message.length;
+    this.#send(message, () => this.#unsent.remove(bytes));
   }
 
-  #send(message: Buffer, bytes: number): void {
-    const release = this.#unsent.add(bytes);
+  #countBatch(): void {
+    this.#unsent.add(this.#writer.length - this.#countedBytes);
+    this.#countedBytes = this.#writer.length;
+  }
+
+  #send(message: Buffer, release: () => void): void {
     this.#stream.write(message, () => {
       release();
       this.#onSent();
