@@ -114,7 +114,7 @@ describe("R83: work that waits for a due alarm does not keep the space that the 
     await txn(...steps);
     const node = withCaller(cluster.node("n1"), system);
     for (const id of ["a", "b"]) {
-      const result = { effectId: (await pending(id)).effects[0]!.id, output: '"done"' };
+      const result = { effectId: (await pending(id)).effects.at(0)!.id, output: '"done"' };
       await completeEffect(node, `machine/job/${id}`, result, node.clock.now() + 5_000);
     }
     await cluster.sleep(60_000);
