@@ -66,7 +66,7 @@ describe("a backup in a file", () => {
   it.each(["--since", "--passphrase-file"])(
     "does not overwrite the file given as %s, which a restore needs",
     async (flag) => {
-      await save("needed");
+      await (flag === "--since" ? save("needed") : writeFile(pathOf("needed"), "a long passphrase of several words"));
       await symlink("needed", pathOf("alias"));
       const before = await readFile(pathOf("needed"));
       const saved = await save("alias", "--overwrite", flag, pathOf("needed"));
