@@ -67,7 +67,7 @@ const rules: readonly Rule[] = [
     "packages/store-level/src/{damage,garbage-collection,files/files}.io.test.ts",
     "packages/client/src/connection/session.io.test.ts",
   ]),
-  { name: "simulation", suite: "gate", workers: "100%", matches: anyOf(["test/simulation/gate/**"]) },
+  { name: "simulation", suite: "gate", workers: "100%", matches: anyOf(["test/simulation/gate/**", "test/counts/**"]) },
   shard("models", slowModelFiles),
   { name: "scenarios", suite: "gate", workers: "100%", matches: anyOf(slowScenarioFiles) },
   { name: "memory", suite: "gate", workers: "100%", matches: inTier("memory") },

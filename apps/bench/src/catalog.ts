@@ -1,7 +1,6 @@
 import { actorSuite } from "./actors/suite.ts";
 import type { Mode } from "./arguments.ts";
 import { growthSizes, growthSuite } from "./growth/suite.ts";
-import { allocationSuites } from "./scenarios/allocations.ts";
 import { backupSuite, bulkSuite } from "./scenarios/bulk.ts";
 import { burstSuite } from "./scenarios/bursts.ts";
 import { changeSuite } from "./scenarios/change.ts";
@@ -64,7 +63,6 @@ export function listSuites({
     stockSuite,
     stockLargeSuite,
     memorySuite,
-    ...allocationSuites,
     burstSuite,
     bulkSuite(10_000),
     backupSuite(100_000),

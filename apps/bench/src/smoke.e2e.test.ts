@@ -10,7 +10,6 @@ import { totalBalance } from "./generators/transfer.ts";
 import { startWatchers } from "./generators/watchers.ts";
 import { growthSuite } from "./growth/suite.ts";
 import { readMachineFacts } from "./report/machine-facts.ts";
-import { allocationSuites } from "./scenarios/allocations.ts";
 import { backupSuite, bulkSuite } from "./scenarios/bulk.ts";
 import { contentionSuites } from "./scenarios/contention.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
@@ -98,15 +97,6 @@ it.for(["current", "etcd"])("the bulk steps report every key on %s", async (name
   for (const step of ["import", "get", "list", "delete"]) expect(metrics[`${step}Ms`], step).toBeGreaterThan(0);
   const backup = await backupSuite(250).deploy(contextFor(name));
   expect((await backup.measure({ id: "backup/250", title: "" }, run)).metrics["backupMs"]).toBeGreaterThan(0);
-});
-
-it("the nodes' allocations are counted", async ({ skip }) => {
-  skip(tools.go === undefined, goRequirement);
-  const suite = allocationSuites.at(0)!;
-  const deployment = await suite.deploy(contextFor("current"));
-  const { metrics } = await deployment.measure(shrink(suite.cells.at(0)!), run);
-  expect(metrics["allocatedBytes"]).toBeGreaterThan(10_000);
-  expect(metrics["promises"]).toBeGreaterThan(1);
 });
 
 it("the Go client measures large puts on members", async ({ skip }) => {

@@ -117,8 +117,6 @@ export const goals: readonly Goal[] = [
   { cell: "bulk/10000", metric: "importMs", over: etcd, max: 1 },
   { cell: "bulk/10000", metric: "getMs", over: etcd },
   { cell: "backup/100000", metric: "backupMs", over: etcd },
-  { cell: "allocations/put", metric: "allocatedBytes", max: 35_000 },
-  { cell: "allocations/put", metric: "promises", max: 12 },
   { cell: "stock/memory", metric: "loadedMiB", over: etcd, max: 2.5 },
   { cell: "stock/memory", metric: "idleMiB", over: { metric: "startupMiB" }, max: 1.5 },
   { cell: "core/transfers-10", metric: "p99Ms", over: etcd, max: 1 },

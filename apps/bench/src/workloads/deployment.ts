@@ -16,8 +16,6 @@ import { RECORD_TTL_MS, type Workload } from "./workload.ts";
 
 /** The kind of cluster that a suite needs. */
 export interface Environment extends Pick<QuorateOptions, "members" | "hasWitness" | "machine" | "env"> {
-  /** A module that each node loads first. */
-  readonly preload?: URL;
   /** The delay of a round trip between two nodes. */
   readonly roundTripMs?: number;
   /** Whether idempotency records expire after {@link RECORD_TTL_MS}. */
@@ -71,12 +69,11 @@ export async function deployStore(
 }
 
 async function startCluster({ system, onClose }: DeployContext, environment: Environment): Promise<StoreCluster> {
-  const { roundTripMs = 0, expiresRecords = false, memoryLimitMiB, preload, ...options } = environment;
+  const { roundTripMs = 0, expiresRecords = false, memoryLimitMiB, ...options } = environment;
   const proxies = roundTripMs > 0 ? new DistantNetwork(() => roundTripMs) : undefined;
   onClose(() => proxies?.[Symbol.dispose]());
   const hook = new URL(`./short-record-ttl${extname(import.meta.url)}`, import.meta.url);
   const preloads = [
-    ...(preload === undefined ? [] : [`--import=${preload.href}`]),
     ...(expiresRecords ? [`--import=${hook.href}`] : []),
     ...(memoryLimitMiB === undefined ? [] : [createMemoryProbe(memoryLimitMiB).env["NODE_OPTIONS"]]),
   ];

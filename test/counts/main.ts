@@ -1,0 +1,24 @@
+// Prints what an operation costs: node test/counts/main.ts [--top N] [--only WORKLOAD] [--json]
+import { parseArgs } from "node:util";
+
+/** Optimized code allocates less and inlines calls, and when V8 installs it depends on the host, as does its collector. */
+const flags = [
+  "--conditions=@quorate/source",
+  "--no-turbofan",
+  "--no-maglev",
+  "--no-flush-bytecode",
+  "--expose-gc",
+  "--predictable",
+];
+
+if (!flags.every((flag) => process.execArgv.includes(flag))) {
+  process.execve?.(process.execPath, [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)]);
+}
+
+const { values } = parseArgs({
+  options: { top: { type: "string" }, only: { type: "string" }, json: { type: "boolean" } },
+});
+const { enableCallCounts } = await import("./counters.ts");
+await enableCallCounts();
+const { printCounts } = await import("./measure.ts");
+await printCounts({ top: Number(values.top ?? 0), only: values.only ?? "", isJson: values.json === true });

@@ -1,0 +1,74 @@
+import { CountingClock } from "./clock.ts";
+import { startCluster } from "./cluster.ts";
+import { type Sites, countBytes, countCalls, countPromises, sampleBytes } from "./counters.ts";
+import type { Counts } from "./figures.ts";
+import { type Workload, workloads } from "./workloads.ts";
+
+interface Options {
+  /** How many functions to list by calls and by bytes. */
+  readonly top: number;
+  /** Lists them only for the workloads whose name contains this. */
+  readonly only: string;
+  readonly isJson: boolean;
+}
+
+/** The runs of a workload per count. They spread the cost of tables that grow in steps. */
+const runs = 2;
+
+const clock = new CountingClock();
+const connection = await clock.run(startCluster(clock));
+
+/** Runs the workload under a counter, and checks its responses afterwards. */
+async function runUnder<Result>(counter: (work: () => Promise<void>) => Promise<Result>, workload: Workload) {
+  const responses: Buffer[][] = [];
+  const result = await counter(async () => {
+    for (let run = 0; run < runs; run++) responses.push(await clock.run(workload.run(connection)));
+  });
+  for (const ofRun of responses) workload.check(ofRun);
+  return result;
+}
+
+async function runAllUnder<Result>(counter: (work: () => Promise<void>) => Promise<Result>): Promise<Result[]> {
+  const results: Result[] = [];
+  for (const workload of Object.values(workloads)) results.push(await runUnder(counter, workload));
+  return results;
+}
+
+function printSites(title: string, sites: Sites, operations: number, top: number): void {
+  console.log(`\n${title}`);
+  for (const [site, amount] of [...sites].toSorted((a, b) => b[1] - a[1]).slice(0, top)) {
+    console.log(`${(amount / operations).toFixed(1).padStart(9)}  ${site}`);
+  }
+}
+
+/** Measures every workload, and prints the rows of `figures`. */
+export async function printCounts({ top, only, isJson }: Options): Promise<void> {
+  // The first runs create the keys, and V8 allocates while it compiles their functions.
+  await runAllUnder((work) => work());
+  const bytes = await runAllUnder(countBytes);
+  const calls = await runAllUnder(countCalls);
+  const samples = top > 0 ? await runAllUnder(sampleBytes) : [];
+  const promises = await runAllUnder(countPromises);
+  const rows = Object.entries(workloads).map(([name, workload], index): [string, Counts] => {
+    const operations = runs * workload.operations;
+    if (top > 0 && name.includes(only)) {
+      printSites(`Calls per ${name}`, calls[index]!, operations, top);
+      printSites(`Bytes per ${name}`, samples[index]!, operations, top);
+    }
+    const perOperation = (total: number, step: number): number =>
+      Number((Math.round(total / operations / step) * step).toFixed(1));
+    const callsTotal = calls[index]!.values().reduce((sum, count) => sum + count, 0);
+    return [
+      name,
+      {
+        bytes: perOperation(bytes[index]!, 10),
+        promises: perOperation(promises[index]!, 0.1),
+        calls: perOperation(callsTotal, 1),
+      },
+    ];
+  });
+  if (isJson) return console.log(JSON.stringify(Object.fromEntries(rows)));
+  for (const [name, row] of rows) {
+    console.log(`  "${name}": { bytes: ${row.bytes}, promises: ${row.promises}, calls: ${row.calls} },`);
+  }
+}
