@@ -115,8 +115,12 @@ export function accept(
   const nextPromised = next !== undefined && compareBallots(next, promised) >= 0;
   const after: Register = { promised: nextPromised ? next : promised, accepted: ballot, value };
   const changed = !repetition || !sameBallot(after.promised, register.promised);
-  return { register: changed ? after : register, changed, reply: { kind: "accepted", nextPromised } };
+  return { register: changed ? after : register, changed, reply: nextPromised ? acceptedAndPromised : accepted };
 }
+
+// Replies are immutable, and a proposer evaluates identical ones only once.
+const accepted: Accepted = { kind: "accepted", nextPromised: false };
+const acceptedAndPromised: Accepted = { kind: "accepted", nextPromised: true };
 
 /**
  * Stores a value regardless of promises, unless the register has already accepted this ballot or a higher one. It never

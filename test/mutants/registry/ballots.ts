@@ -62,9 +62,10 @@ export const ballots: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/proposer/round.ts",
-        from: "phases.accept(quorum, queue.key, proposal,",
-        to: "phases.accept(options.currentConfiguration.dataQuorumContext(), queue.key, proposal,",
+        from: "phases.propose(quorum,",
+        to: "phases.propose(round.currentConfiguration.dataQuorumContext(),",
       },
+      { file: "packages/replica/src/proposer/round.ts", from: "const round = { ", to: "const round = { ...options, " },
     ],
     killer: byTest(
       "packages/replica/src/peers/rounds.test.ts",
@@ -146,8 +147,8 @@ export const ballots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
-        from: 'reply: { kind: "accepted", nextPromised } };',
-        to: 'reply: { kind: "accepted", nextPromised: next !== undefined } };',
+        from: "reply: nextPromised ?",
+        to: "reply: next !== undefined ?",
       },
     ],
     killer: byTest(
@@ -162,7 +163,7 @@ export const ballots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/promises.ts",
-        from: "    if (!verdict.nextPromised) return cache.drop(key);\n",
+        from: "verdict.nextPromised !== true || ",
         to: "",
       },
     ],

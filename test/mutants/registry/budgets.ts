@@ -115,7 +115,7 @@ export const budgets: readonly Mutant[] = [
     breaks: "local transactions interrupt every round of a repair, whose ticket holds back the other nodes",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/promises.ts",
+        file: "packages/replica/src/proposer/key-promises.ts",
         from: "operation.needsAllMembers = false",
         to: "operation.needsAllMembers = true",
       },

@@ -276,7 +276,7 @@ export const collection: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/peers/phases.ts",
-        from: "      void options.until?.then(() => phase.interrupt());\n",
+        from: "    void options.until?.then(() => phase.interrupt());\n",
         to: "",
       },
     ],

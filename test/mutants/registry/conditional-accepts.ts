@@ -65,8 +65,8 @@ export const conditionalAccepts: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/promises.ts",
-        from: "    cache.drop(key);\n    const [base]",
-        to: "    const [base]",
+        from: "this.draw(quorum, keys, conditionalSkip)",
+        to: "this.draw(quorum, [], conditionalSkip)",
       },
     ],
     killer: byTest(tests, "does not reuse the local promise"),

@@ -57,8 +57,8 @@ export const failover: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/open-replica.ts",
-        from: "    checkKey(key, limits.keyBytesMax);\n    return await this.#core.reader.read(",
-        to: "    const { host, currentConfiguration } = this.#core;\n    const value = host.cachedRegisterOf(key)?.value;\n    if (value !== undefined && this.#core.failover.unreachable?.length === 2 && currentConfiguration.dataQuorumContext().members.length === 2) {\n      const { currentOf, decodeContent } = envelope;\n      return currentOf(decodeContent(value));\n    }\n    return await this.#core.reader.read(",
+        from: "    return this.#core.reader.read(",
+        to: "    const { host, currentConfiguration } = this.#core;\n    const value = host.cachedRegisterOf(key)?.value;\n    if (value !== undefined && this.#core.failover.unreachable?.length === 2 && currentConfiguration.dataQuorumContext().members.length === 2) {\n      const { currentOf, decodeContent } = envelope;\n      return Promise.resolve(currentOf(decodeContent(value)));\n    }\n    return this.#core.reader.read(",
       },
       {
         file: "packages/replica/src/open-replica.ts",

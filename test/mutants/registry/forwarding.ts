@@ -196,7 +196,7 @@ export const forwarding: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/proposer/key-loop.ts",
-        from: "    received.decline(queue, ({ configuration }) => configuration !== quorum.context.configuration);\n",
+        from: "    received.declineOutdated(queue, currentConfiguration.dataQuorumContext().context.configuration);\n",
         to: "",
       },
     ],

@@ -68,14 +68,14 @@ export const lateVotes: readonly Mutant[] = [
     name: "fastest-quorum-not-hedged",
     rule: "R8",
     breaks: "a read times out if a member of the fastest quorum fails",
-    rewrites: [{ file: hedged, from: "    this.#ask(this.#hedge.others, this.#options.onResponse);\n", to: "" }],
+    rewrites: [{ file: hedged, from: "      page.add(request.body);\n", to: "" }],
     killer: byTest(hedgeTests, "ask the other members"),
   },
   {
     name: "hedge-asks-again",
     rule: "R54",
     breaks: "a member whose reply is late sends its value twice",
-    rewrites: [{ file: hedged, from: "this.#ask(this.#hedge.others,", to: "this.#ask(this.quorumContext.members," }],
+    rewrites: [{ file: hedged, from: "openPage(hedge.others,", to: "openPage(this.quorumContext.members," }],
     killer: byTest(hedgeTests, "ask no member twice"),
   },
 ];

@@ -63,7 +63,7 @@ export const levels: readonly Mutant[] = [
     name: "change-before-raise",
     rule: "R26",
     breaks: "a node writes a key while the cluster is below the oldest served level",
-    rewrites: [{ file: replica, from: "if (levelGate.isClosed) await levelGate.wait(deadline);", to: "" }],
+    rewrites: [{ file: replica, from: "if (core.levelGate.isClosed) await core.levelGate.wait(deadline);", to: "" }],
     killer: byTest(migrationTest, "a change waits"),
   },
   {

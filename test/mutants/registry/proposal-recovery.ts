@@ -14,9 +14,9 @@ export const proposalRecovery: readonly Mutant[] = [
     breaks: "a single-key round builds on the value of an unfinished transaction",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/promises.ts",
-        from: "if (unfinished !== undefined) {",
-        to: "if (false) {",
+        file: "packages/replica/src/proposer/key-promises.ts",
+        from: "if (unfinished === undefined) return",
+        to: "if (true) return",
       },
     ],
     killer: bySimulator(),

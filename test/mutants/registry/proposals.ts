@@ -29,9 +29,9 @@ export const proposals: readonly Mutant[] = [
     breaks: "a transaction prepares keys whose promises are cached",
     rewrites: [
       {
-        file: rounds,
-        from: "const missing = keys.filter((_, at) => bases[at] === undefined);",
-        to: "bases = keys.map(() => undefined);\n    const missing = keys;",
+        file: "packages/replica/src/proposer/promises.ts",
+        from: "const missing = keys.filter((_, at) => known[at] === undefined);",
+        to: "known.fill(undefined);\n    const missing = keys;",
       },
     ],
     killer: byTest(attemptTests, "takes one round trip"),
@@ -146,8 +146,8 @@ export const proposals: readonly Mutant[] = [
     rewrites: [
       {
         file: rounds,
-        from: "      if (!isReleased) this.#dropPromises(keys);\n      return",
-        to: "      keys.forEach((key, at) => this.#cachePromise(quorumContext, key, next, values[at]));\n      return",
+        from: "      if (!isReleased) sources.drop(keys);\n      return",
+        to: "      keys.forEach((key, at) => sources.keep(key, quorumContext, next, values[at]));\n      return",
       },
     ],
     killer: byTest(attemptTests, "if its commit fails"),

@@ -50,9 +50,7 @@ export const repair: readonly Mutant[] = [
     name: "large-promise-times-out",
     rule: "R54",
     breaks: "the round of a repair never waits long enough for a large promise",
-    rewrites: [
-      { file: "packages/replica/src/peers/phases.ts", from: "this.#timeouts.longestMs", to: "this.#timeouts.roundMs" },
-    ],
+    rewrites: [{ file: "packages/replica/src/peers/phases.ts", from: "timeouts.longestMs", to: "timeouts.roundMs" }],
     killer: byTest("packages/replica/src/repair/narrow-link.test.ts", "at 8 Mbit/s"),
   },
   {

@@ -1,5 +1,8 @@
 import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 
+const phase = "packages/replica/src/peers/phase.ts";
+const pageTests = "packages/replica/src/proposer/pages.test.ts";
+
 /** Mutants of rounds and reads. */
 export const rounds: readonly Mutant[] = [
   {
@@ -35,8 +38,8 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/promises.ts",
-        from: '    if (verdict.kind !== "won") return cache.drop(key);\n',
-        to: '    if (verdict.kind === "late") cache.put(key, { ...proposal, configuration: context.configuration }, true);\n    if (verdict.kind !== "won") return;\n',
+        from: '    if (verdict.kind !== "won") return this.#options.cache.drop(key);\n',
+        to: '    if (verdict.kind === "late") this.#options.cache.put(key, { ballot: arguments[2].ballot, value, configuration: quorum.context.configuration }, true);\n    if (verdict.kind !== "won") return;\n',
       },
       {
         file: "packages/replica/src/proposer/round-work.ts",
@@ -53,11 +56,39 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/promises.ts",
-        from: '    if (verdict.kind !== "won") return cache.drop(key);\n',
-        to: '    if (verdict.kind !== "won")\n      return cache.put(key, { configuration: context.configuration, ballot: proposal.next, value: proposal.value }, true);\n',
+        from: '    if (verdict.kind !== "won") return this.#options.cache.drop(key);\n',
+        to: '    if (verdict.kind !== "won")\n      return this.#options.cache.put(key, { configuration: quorum.context.configuration, ballot: next, value }, true);\n',
       },
     ],
     killer: bySimulator(),
+  },
+  {
+    name: "page-shares-a-verdict",
+    rule: "R15",
+    breaks: "a key of a page is given the verdict of another that got a different reply",
+    rewrites: [{ file: phase, from: " && last.reply === reply", to: "" }],
+    killer: byTest(pageTests, "each complete with their own replies"),
+  },
+  {
+    name: "page-shares-a-reply",
+    rule: "R15",
+    breaks: "a reply for one key of a page counts for its first key",
+    rewrites: [{ file: "packages/replica/src/peers/exchange.ts", from: "body, attempt - first)", to: "body, 0)" }],
+    killer: byTest(pageTests, "each complete with their own replies"),
+  },
+  {
+    name: "page-shares-a-timeout",
+    rule: "R15",
+    breaks: "the rejection of one key ends all keys of its page",
+    rewrites: [{ file: phase, from: "earlyEnd?.dueMs ?? this.#findDueMs(poll, peers)", to: "now" }],
+    killer: byTest(pageTests, "wait for the whole timeout"),
+  },
+  {
+    name: "page-shares-a-deadline",
+    rule: "R8",
+    breaks: "a read that joins a page waits beyond its deadline",
+    rewrites: [{ file: phase, from: "this.dueMs = Math.min(this.dueMs, this.startedAtMs", to: "void (this.startedAtMs" }],
+    killer: byTest(pageTests, "until their own deadlines"),
   },
   {
     name: "unsettled-key-recalled",
@@ -100,8 +131,8 @@ export const rounds: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/proposer/promises.ts",
-        from: "    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));\n    cache.drop(queue.key);\n",
-        to: "    cache.drop(queue.key);\n    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));\n",
+        from: "    const ballot = this.#options.ballots.draw(context.epoch, skip);\n    this.drop(keys);\n",
+        to: "    this.drop(keys);\n    const ballot = this.#options.ballots.draw(context.epoch, skip);\n",
       },
     ],
     killer: byTest(
@@ -142,8 +173,8 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/peers/exchange.ts",
-        from: "    const pending = this.#pending.get(attempt);\n    if (pending === undefined) return;\n    const { context, waiting } = pending;\n",
-        to: "    const latest = [...this.#pending.keys()].findLast((each) => this.#pending.get(each)?.waiting.includes(frame.from.store));\n    if (latest === undefined) return;\n    attempt = latest;\n    const pending = this.#pending.get(attempt);\n    if (pending === undefined) return;\n    const { context, waiting } = pending;\n",
+        from: "    const attempts = this.#pending.find(attempt);\n    if (attempts === undefined) return;",
+        to: "    for (attempt = this.#lastAttempt; attempt > 0; attempt--) {\n      const { first = 0, stores = [], hasReplied } = this.#pending.find(attempt) ?? {};\n      const position = stores.indexOf(frame.from.store);\n      if (position >= 0 && !hasReplied?.[(attempt - first) * stores.length + position]) break;\n    }\n    const attempts = this.#pending.find(attempt);\n    if (attempts === undefined) return;",
       },
     ],
     killer: bySimulator(),
@@ -236,7 +267,7 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/peers/phase.ts",
-        from: "isQuorum(this.quorumContext.quorum, this.responders)",
+        from: "isQuorum(this.quorumContext.quorum, respondersOf(poll))",
         to: "true",
       },
     ],
@@ -246,7 +277,7 @@ export const rounds: readonly Mutant[] = [
     name: "recovery-ignores-distant-store",
     rule: "M9",
     breaks: "a recovery never hears from a distant store that alone has the record",
-    rewrites: [{ file: "packages/replica/src/peers/phase.ts", from: "&& isLive(store)", to: "&& false" }],
+    rewrites: [{ file: "packages/replica/src/peers/phase.ts", from: ".some(isLive)", to: ".some(() => false)" }],
     killer: byTest("packages/replica/src/peers/preferred-replies.test.ts", "waits for a distant member"),
   },
 ];

@@ -131,7 +131,7 @@ export const tickets: readonly Mutant[] = [
     rule: "R29",
     breaks: "a write that shares a round with repair waits for all members",
     rewrites: [
-      { file: "packages/replica/src/proposer/promises.ts", from: "!operations.every(", to: "!operations.some(" },
+      { file: "packages/replica/src/proposer/key-promises.ts", from: "!operations.every(", to: "!operations.some(" },
     ],
     killer: byTest("packages/replica/src/repair/client-quorum.test.ts", "while repair fetches"),
   },

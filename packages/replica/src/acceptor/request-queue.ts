@@ -12,7 +12,9 @@ export interface QueuedPeerRequest {
   readonly header: FrameHeader;
   readonly body: FencedBody | ControlBody;
   readonly from: string;
-  readonly respond: (body: ResponseBody) => void;
+  /** The requests of a frame share one function, which tells them apart by `attempt`. */
+  readonly respond: (body: ResponseBody, attempt: number) => void;
+  readonly attempt: number;
   /** The ticket that had priority over the request when it arrived (R39). */
   readonly blocker?: Ballot | undefined;
   /** Present if `body` is an accept that the store may handle only if it meets these conditions (R50). */
@@ -113,7 +115,11 @@ export function respondToBatch(batch: readonly QueueEntry[], votes: readonly (Vo
   for (const entry of batch) {
     const result = votes[index++];
     if (entry.kind === "local" || result === undefined) continue;
-    if (typeof result === "function") result(entry.respond);
-    else entry.respond(result);
+    if (typeof result === "function") result(responderOf(entry));
+    else entry.respond(result, entry.attempt);
   }
+}
+
+export function responderOf({ respond, attempt }: QueuedPeerRequest): (body: ResponseBody) => void {
+  return (body) => respond(body, attempt);
 }

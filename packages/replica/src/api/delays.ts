@@ -49,7 +49,7 @@ export interface Delays {
 
 /** Reports an operation that just ended, if it was slow. */
 export function reportSlowOperation(
-  { clock, delays }: { readonly clock: Clock; readonly delays?: Delays },
+  { clock, delays }: { readonly clock: Clock; readonly delays?: Delays | undefined },
   kind: SlowOperation["kind"],
   key: string,
   startedAtMs: number,

@@ -9,6 +9,7 @@ import { isTombstone } from "../encoding/envelope.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import { withAttempt } from "../operations/operation.ts";
+import { late } from "../peers/phase.ts";
 import type { NodePlacement, WriteOwner } from "../placement/placement.ts";
 import { type ForwardTimeouts, forwardTimeoutsFor } from "./timeouts.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
@@ -40,18 +41,9 @@ interface OpenForward {
   readonly sentAtMs: number;
   /** The accept attempts that the receiving node reported. Each network duplicate of the batch can start another. */
   readonly attempts: { readonly ballot: Ballot; readonly results: readonly Applied<unknown>[] }[];
-  readonly end: (end: ForwardResult) => void;
-}
-
-/**
- * The timeout state of a forwarded batch. It is a separate object, because a Set's old hash tables keep deleted entries
- * alive, and must not retain the batch's data.
- */
-interface Wait {
-  readonly owner: StoreId;
-  readonly sentAtMs: number;
+  readonly bytes: number;
   readonly timeouts: ForwardTimeouts;
-  end: (end: ForwardResult) => void;
+  readonly onEnd: (end: ForwardResult, durationMs: number) => void;
 }
 
 /**
@@ -66,7 +58,7 @@ const attemptsMax = 8;
 export class Forwarder {
   readonly #options: ForwarderOptions;
   /** All waits share one timer, because nearly all end long before their timeout. */
-  readonly #waiting = new ChurnMap<Wait, true>();
+  readonly #waiting = new ChurnMap<OpenForward, true>();
   /** For each node to which operations were forwarded, the total size of the commands that await its response. */
   readonly #pendingBytes = new Map<StoreId, number>();
   readonly #timer: Timer;
@@ -80,8 +72,8 @@ export class Forwarder {
     this.#replyBarrier = new ReplyBarrier(options);
     // A voter that only sends is never silent, and on a slow network its timeout can far outlast the failover.
     options.currentConfiguration.onAdopted(({ configuration }) => {
-      for (const { owner, end } of this.#waiting.keys())
-        if (roleIn(configuration, owner) === "suspended") end({ kind: "late" });
+      for (const forwarded of this.#waiting.keys())
+        if (roleIn(configuration, forwarded.owner.member.store) === "suspended") this.#end(forwarded, late);
     });
   }
 
@@ -124,36 +116,26 @@ export class Forwarder {
   }
 
   /**
-   * Forwards operations that are already marked as in doubt, and waits for the result. Attempts that the receiving node
-   * reports later are still recorded, until `forget` is called.
+   * Forwards operations that are already marked as in doubt, and passes the result to `onEnd`. Attempts that the
+   * receiving node reports later are still recorded, until the returned function is called.
    */
   forward(
     owner: Owner,
     key: string,
     { operations, commands, bytes, lowerBound }: ForwardedBatch,
-  ): { readonly end: Promise<ForwardResult>; readonly forget: () => void } {
+    onEnd: OpenForward["onEnd"],
+  ): () => void {
     const { exchange, currentConfiguration, clock } = this.#options;
+    const { member } = owner;
+    const sentAtMs = clock.now();
+    const timeouts = forwardTimeoutsFor(this.#options, member.store, this.#addPendingBytes(member.store, bytes));
+    const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], bytes, timeouts, onEnd };
     const sent = operations.map(({ doubt }, index) => ({ number: doubt?.number ?? 0, command: commands[index] }));
-    let forget = (): void => {};
-    const end = new Promise<ForwardResult>((resolve) => {
-      const finish = (result: ForwardResult): void => {
-        if (this.#waiting.delete(wait)) this.#addPendingBytes(wait.owner, -bytes);
-        wait.end = noop;
-        resolve(result);
-      };
-      const pendingBytes = this.#addPendingBytes(owner.member.store, bytes);
-      const sentAtMs = clock.now();
-      const timeouts = forwardTimeoutsFor(this.#options, owner.member.store, pendingBytes);
-      const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
-      const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
-      this.#waiting.set(wait, true);
-      this.#timer.fireBy(sentAtMs + timeouts.silentMs);
-      const body = { kind: "forward", key, birth: lowerBound, operations: sent } as const;
-      forget = exchange.forward(owner.member, currentConfiguration.context(), body, (_, reply) =>
-        this.#handleReply(forwarded, key, reply),
-      );
-    });
-    return { end, forget };
+    const body = { kind: "forward", key, birth: lowerBound, operations: sent } as const;
+    this.#waiting.set(forwarded, true);
+    this.#timer.fireBy(sentAtMs + timeouts.silentMs);
+    const { context } = currentConfiguration.dataQuorumContext();
+    return exchange.forward(member, context, body, (_, reply) => this.#handleReply(forwarded, key, reply));
   }
 
   /** Resolves when all earlier messages from the ballot's proposer have arrived, or after a timeout. */
@@ -165,7 +147,14 @@ export class Forwarder {
   stop(): void {
     this.#replyBarrier.stop();
     this.#timer.stop();
-    for (const { end } of this.#waiting.keys()) end({ kind: "late" });
+    for (const forwarded of this.#waiting.keys()) this.#end(forwarded, late);
+  }
+
+  /** Ends a wait, unless it has ended. */
+  #end(forwarded: OpenForward, result: ForwardResult): void {
+    if (!this.#waiting.delete(forwarded)) return;
+    this.#addPendingBytes(forwarded.owner.member.store, -forwarded.bytes);
+    forwarded.onEnd(result, this.#options.clock.now() - forwarded.sentAtMs);
   }
 
   #handleReply(forwarded: OpenForward, key: string, reply: ResponseBody): void {
@@ -176,15 +165,15 @@ export class Forwarder {
         const { peers, clock, placement } = this.#options;
         const results = resultsAt(forwarded, reply.ballot);
         // The operations were chosen, but their results are unknown here. Duplicate detection must resolve them (R17).
-        if (results === undefined) return forwarded.end({ kind: "late" });
+        if (results === undefined) return this.#end(forwarded, late);
         peers.recordForwardLatency(forwarded.owner.member.store, forwarded.sentAtMs, clock.now());
         placement.recordWriteReport(key, reply.alone);
-        return forwarded.end({ kind: "chosen", results });
+        return this.#end(forwarded, { kind: "chosen", results });
       }
       default:
         // The batch was declined or rejected.
         this.#options.placement.recordDeclined(key, forwarded.owner);
-        return forwarded.end({ kind: "declined" });
+        return this.#end(forwarded, { kind: "declined" });
     }
   }
 
@@ -227,7 +216,8 @@ export class Forwarder {
     let nextMs = Number.POSITIVE_INFINITY;
     this.#wasCheckPostponed = isStalled;
     if (isStalled) return this.#timer.fireBy(nowMs + 1);
-    for (const { owner: store, sentAtMs, timeouts, end } of this.#waiting.keys()) {
+    for (const forwarded of this.#waiting.keys()) {
+      const [{ sentAtMs, timeouts }, { store }] = [forwarded, forwarded.owner.member];
       const endMs = Math.min(peers.silentSinceMs(store, sentAtMs) + timeouts.silentMs, sentAtMs + timeouts.longestMs);
       if (nowMs < endMs) {
         nextMs = Math.min(nextMs, endMs);
@@ -235,14 +225,11 @@ export class Forwarder {
       }
       peers.markUnresponsive(store, exchange.lastAttempt);
       placement.avoid(store, "late");
-      end({ kind: "late" });
+      this.#end(forwarded, late);
     }
     this.#timer.fireBy(nextMs);
   }
 }
-
-/** Replaces the `end` callback of a finished wait, so that a Set's old hash tables do not keep the batch alive. */
-function noop(): void {}
 
 /**
  * Returns the results of operations that were applied at this ballot. Returns undefined if none is known, or if the

@@ -10,7 +10,7 @@ import {
 } from "../operations/key-queue.ts";
 import type { Batch } from "../operations/round-batch.ts";
 import { DominantOwner, type NodePlacement } from "../placement/placement.ts";
-import type { ForwardedBatch, Forwarder, Owner } from "./forwarder.ts";
+import type { ForwardResult, ForwardedBatch, Forwarder, Owner } from "./forwarder.ts";
 
 export interface KeyForwardingOptions extends Pick<Dependencies, "clock" | "observe" | "delays" | "process"> {
   readonly forwarder: Forwarder;
@@ -39,7 +39,8 @@ export interface ForwardingState {
 
 /** A queue whose operations may be forwarded. */
 export interface ForwardingQueue extends KeyQueue {
-  readonly forwarding: ForwardingState;
+  /** Undefined until the key forwards an operation. */
+  forwarding: ForwardingState | undefined;
 }
 
 /** Operations to forward, and the node to forward them to. */
@@ -51,9 +52,13 @@ export interface ForwardPlan {
 /** The maximum number of earlier forwarded requests per key whose late replies are still accepted. */
 const openForwardsMax = 4;
 
-/** Returns the state of a key that has forwarded nothing. */
-export function createForwardingState(): ForwardingState {
-  return { isForwarding: false, staysWithOwner: false, openForwards: [], awaitedBallot: undefined };
+function stateOf(queue: ForwardingQueue): ForwardingState {
+  return (queue.forwarding ??= {
+    isForwarding: false,
+    staysWithOwner: false,
+    openForwards: [],
+    awaitedBallot: undefined,
+  });
 }
 
 /** Decides whether a key's queued operations go to another node, and completes those that it applies. */
@@ -78,25 +83,32 @@ export class KeyForwarding {
   plan(queue: ForwardingQueue, competingBallot: Ballot | undefined): ForwardPlan | undefined {
     if (queue.operations.length === 0 || queue.batches.length > 0) return undefined;
     const { forwarder } = this.#options;
-    const owner = forwarder.selectOwner(queue.key, competingBallot, queue.forwarding.staysWithOwner);
+    const owner = forwarder.selectOwner(queue.key, competingBallot, queue.forwarding?.staysWithOwner === true);
     if (owner === undefined) return undefined;
     const forwardedBatch = forwarder.selectBatch(queue, owner);
     return forwardedBatch.operations.length === 0 ? undefined : { owner, forwardedBatch };
   }
 
-  /** Resolves with true if the operations are chosen. Otherwise the caller must retry them (R17). */
-  async forward(queue: ForwardingQueue, { owner, forwardedBatch }: ForwardPlan): Promise<boolean> {
-    const { forwarder, settlement, clock, observe, delays } = this.#options;
-    const { key, forwarding } = queue;
-    const { operations } = forwardedBatch;
-    const startedAt = clock.now();
-    this.#markInDoubt(forwardedBatch);
-    const forwarded = forwarder.forward(owner, key, forwardedBatch);
-    if (forwarding.openForwards.push(forwarded.forget) > openForwardsMax) forwarding.openForwards.shift()?.();
+  /** `onEnd` is told whether the operations are chosen. Otherwise the caller must retry them (R17). */
+  forward(queue: ForwardingQueue, plan: ForwardPlan, onEnd: (isChosen: boolean) => void): void {
+    const forwarding = stateOf(queue);
+    this.#markInDoubt(plan.forwardedBatch);
+    const forget = this.#options.forwarder.forward(plan.owner, queue.key, plan.forwardedBatch, (end, durationMs) => {
+      forwarding.isForwarding = false;
+      onEnd(this.#complete(queue, plan, end, durationMs));
+    });
+    if (forwarding.openForwards.push(forget) > openForwardsMax) forwarding.openForwards.shift()?.();
     forwarding.isForwarding = true;
-    const end = await forwarded.end;
-    forwarding.isForwarding = false;
-    const durationMs = clock.now() - startedAt;
+  }
+
+  #complete(
+    queue: ForwardingQueue,
+    { owner, forwardedBatch }: ForwardPlan,
+    end: ForwardResult,
+    durationMs: number,
+  ): boolean {
+    const { settlement, observe, delays } = this.#options;
+    const [{ key }, { operations }] = [queue, forwardedBatch];
     observe({ kind: "forwarded", end: end.kind, operations: operations.length, durationMs });
     reportSlowStep(delays, { key, step: "forward", tookMs: durationMs, last: owner.member.store });
     if (end.kind !== "chosen") return false;
@@ -115,7 +127,8 @@ export class KeyForwarding {
    * Returns whether a plan that has failed should be followed by another. If the preferred proposer did not apply the
    * operations, the node that holds the promise still may. A local round would only invalidate that promise.
    */
-  fallBackToOwner({ forwarding }: ForwardingQueue, { owner }: ForwardPlan): boolean {
+  fallBackToOwner(queue: ForwardingQueue, { owner }: ForwardPlan): boolean {
+    const forwarding = stateOf(queue);
     if (!owner.isNew || forwarding.staysWithOwner) return false;
     forwarding.staysWithOwner = true;
     return true;
@@ -125,18 +138,20 @@ export class KeyForwarding {
    * Returns true if a local round has found that another node applied a forwarded operation, and the result may still
    * arrive. The caller must then end the round, and call {@link awaitResult}.
    */
-  expectResult({ forwarding }: ForwardingQueue, batch: Batch): boolean {
+  expectResult(queue: ForwardingQueue, batch: Batch): boolean {
     const ballot = ballotOfMissingResult(batch);
-    if (ballot === undefined || (forwarding.awaitedBallot && sameBallot(forwarding.awaitedBallot, ballot)))
-      return false;
+    if (ballot === undefined) return false;
+    const forwarding = stateOf(queue);
+    if (forwarding.awaitedBallot && sameBallot(forwarding.awaitedBallot, ballot)) return false;
     forwarding.awaitedBallot = ballot;
     return true;
   }
 
   /** Waits for the expected result. Its node sent it before its accepts, but it may be read after the stores' replies. */
-  async awaitResult({ key, forwarding }: ForwardingQueue): Promise<void> {
+  async awaitResult(queue: ForwardingQueue): Promise<void> {
+    const forwarding = stateOf(queue);
     forwarding.isForwarding = true;
-    await this.#options.forwarder.awaitReplies(key, forwarding.awaitedBallot as Ballot);
+    await this.#options.forwarder.awaitReplies(queue.key, forwarding.awaitedBallot as Ballot);
     forwarding.isForwarding = false;
   }
 
@@ -148,13 +163,14 @@ export class KeyForwarding {
 
   /** Forgets the failed attempts, once the operations that made them are complete. */
   reset({ forwarding }: ForwardingQueue): void {
+    if (forwarding === undefined) return;
     forwarding.staysWithOwner = false;
     forwarding.awaitedBallot = undefined;
   }
 
   /** Stops listening for replies to all earlier forwarded requests. */
   close({ forwarding }: ForwardingQueue): void {
-    for (const stopListening of forwarding.openForwards.splice(0)) stopListening();
+    if (forwarding !== undefined) for (const stopListening of forwarding.openForwards.splice(0)) stopListening();
   }
 
   /** From here on, another node may apply the operations at any time (R16). */
@@ -162,8 +178,8 @@ export class KeyForwarding {
     for (const operation of operations) {
       operation.rounds++;
       if (operation.kind === "read") continue;
-      const before = operation.doubt ?? { number: ++this.#options.numbers.last, attempts: [] };
-      operation.doubt = { ...before, lowerBound, wasForwarded: true };
+      const { number = ++this.#options.numbers.last, attempts = [] } = operation.doubt ?? {};
+      operation.doubt = { number, lowerBound, attempts, wasForwarded: true };
     }
   }
 }

@@ -28,6 +28,11 @@ export class ReceivedBatches {
     for (const { reply } of this.#remove(queue, isDeclined)) reply({ kind: "declined" });
   }
 
+  /** Declines the batches that were forwarded in another configuration than this one. */
+  declineOutdated(queue: KeyQueue, current: string): void {
+    if (queue.batches.length > 0) this.decline(queue, ({ configuration }) => configuration !== current);
+  }
+
   /**
    * Declines the batches that a round cannot apply, such as those that may already have been applied (R17). Only the
    * forwarding node knows their earlier attempts, and can tell which one took effect.

@@ -24,7 +24,9 @@ const applyAtBallot = (operation: QueuedOperation, envelope: Envelope | undefine
 const resultOf = ({ steps }: ReturnType<typeof applyAtBallot>): Applied<number> => {
   const [step] = steps;
   if (step?.kind !== "answer") throw new Error("no answer");
-  return unwrapResult(step.answer as Applied<Bounded<number>>, max);
+  const result = unwrapResult(step.answer as Applied<Bounded<number>>, max);
+  if (result instanceof Error) throw result;
+  return result;
 };
 const bounds = { payloadBytesMax: max, hasSpace: () => true, mayTag: () => true };
 const fresh: QueuedOperation = { change: enforceLimits(doubleLength, bounds), doubt: undefined };

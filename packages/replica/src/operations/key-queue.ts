@@ -1,3 +1,4 @@
+import type { Wait } from "@quorate/primitives";
 import { assert } from "@quorate/synod";
 import type { Applied, Change, Command, Current } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
@@ -24,10 +25,12 @@ export interface Operation {
   /** The forwarding codec, or undefined if the operation cannot be forwarded. */
   readonly codec: ForwardingCodec | undefined;
   readonly deadline: number;
+  /** Enforces the deadline. */
+  readonly wait: Pick<Wait, "cancel">;
   readonly startedAt: number;
   /** Whether all members must reply before the key is reported as absent. */
   needsAllMembers: boolean;
-  settle(result: Applied<unknown> | OperationError): void;
+  readonly settle: (result: Applied<unknown> | OperationError) => void;
   doubt: InDoubtState;
   rounds: number;
   settled: boolean;
@@ -144,6 +147,7 @@ export class Settlement {
     if (operation.settled) return;
     const outcome = result instanceof OperationError ? result.outcome : "applied";
     operation.settled = true;
+    operation.wait.cancel();
     this.#pending--;
     const { kind, rounds, startedAt } = operation;
     const durationMs = this.#clock.now() - startedAt;

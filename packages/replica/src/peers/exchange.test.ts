@@ -38,7 +38,7 @@ beforeEach(() => {
     process: mine,
     transport,
     outbox,
-    sendToSelf: (_, __, answer) => own.push(answer),
+    sendToSelf: (_, __, answer, attempt) => own.push((body) => answer(body, attempt)),
     clock,
     onAnyResponse: () => {},
   });

@@ -16,24 +16,25 @@ import type {
   TicketBody,
   ViewBody,
 } from "../api/frame.ts";
-import { ChurnMap } from "../encoding/churn-map.ts";
+import { AttemptTable, type Attempts, type Context, type OnPageResponse } from "./attempts.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
 
-/** The cluster and the sender's current configuration, as named in a request. */
-export type Context = Omit<FrameHeader, "to">;
+export type { Context };
 
 /** Receives each store's first reply. Replies from another cluster, store or configuration are ignored (R12). */
 export type OnResponse = (store: StoreId, body: ResponseBody) => void;
 
-interface PendingRequest {
-  readonly context: Context;
-  /** The stores that have not responded yet. */
-  readonly waiting: (StoreId | "")[];
-  readonly onResponse: OnResponse;
-  /** Whether a store may respond several times, until the attempt is cancelled. */
-  readonly isOpen: boolean;
+/** Sends requests to the same members, and tells their replies apart by position. */
+export interface RequestPage<Body = FencedBody> {
+  /** Whether a request may be added, because the page is not closed and the next attempt number follows its last. */
+  isExtensible(): boolean;
+  add(body: Body): void;
+  /** Ignores all further replies. */
+  cancel(): void;
 }
+
+type PageBody = FencedBody | ConditionalAcceptBody | ControlBody;
 
 /** A request that can be sent to one member repeatedly, until it is cancelled. See {@link Exchange.open}. */
 export interface OpenAttempt {
@@ -60,21 +61,22 @@ export interface ExchangeOptions {
   readonly sendToSelf: (
     header: FrameHeader,
     body: FencedBody | ControlBody,
-    respond: (body: ResponseBody) => void,
+    respond: (body: ResponseBody, attempt: number) => void,
+    attempt: number,
   ) => void;
   /** Called for every reply, including late ones. `sentAtMs` is the request's send time, if it is still known. */
   readonly onAnyResponse: (store: StoreId, attempt: number, sentAtMs: number | undefined) => void;
 }
 
 /**
- * Sends requests to stores and matches their replies. An attempt is one request to a set of stores. Attempt numbers are
- * never reused, so a late reply cannot match a later attempt.
+ * Sends requests to stores and matches their replies. An attempt is one request to a set of stores, and a page is a
+ * range of attempts. Attempt numbers are never reused, so a late reply cannot match a later attempt.
  */
 export class Exchange {
   readonly #options: ExchangeOptions;
   /** The connection on which each store's last frame arrived. */
   readonly #inboundConnections = new BoundedMap<StoreId, PeerConnection>(storesMax);
-  readonly #pending = new ChurnMap<number, PendingRequest>();
+  readonly #pending = new AttemptTable();
   readonly #sentAtMs = new Float64Array(sendTimesMax);
   #lastAttempt = 0;
   #lastContext: Context | undefined;
@@ -106,23 +108,33 @@ export class Exchange {
   }
 
   /** Sends a request to members. Returns a function that cancels the attempt, after which its replies are ignored. */
-  request(
-    members: readonly Member[],
-    context: Context,
-    body: FencedBody | ConditionalAcceptBody | ControlBody,
-    onResponse: OnResponse,
-  ): () => void {
+  request(members: readonly Member[], context: Context, body: PageBody, onResponse: OnResponse): () => void {
+    const page = this.openPage(members, context, onResponse);
+    page.add(body);
+    return () => page.cancel();
+  }
+
+  /** Opens a page, to which the first request must be added at once. */
+  openPage(members: readonly Member[], context: Context, onResponse: OnPageResponse): RequestPage<PageBody> {
     const { self } = this.#options;
     const stores = members.map(({ store }) => store);
-    const attempt = this.#registerAttempt(context, stores, onResponse);
-    const request = { kind: "question", attempt, body } as const;
-    for (const member of members) {
-      if (member.store !== self) this.#sendToMember(member, this.#headerTo(member.store, context), request);
-    }
-    // The local store comes last, so that the remote stores work in parallel with it.
-    if (stores.includes(self) && body.kind !== "acceptIf")
-      this.#sendToSelf(attempt, this.#headerTo(self, context), body);
-    return () => void this.#pending.delete(attempt);
+    const attempts = this.#register(context, stores, onResponse);
+    const asksSelf = stores.includes(self);
+    return {
+      isExtensible: () =>
+        attempts.onResponse !== undefined && attempts.first + attempts.count === this.#lastAttempt + 1,
+      add: (body) => {
+        const attempt = this.#extend(attempts);
+        const request = { kind: "question", attempt, body } as const;
+        for (const member of members) {
+          if (member.store !== self) this.#sendToMember(member, this.#headerTo(member.store, context), request);
+        }
+        // The local store comes last, so that the remote stores work in parallel with it.
+        if (asksSelf && body.kind !== "acceptIf")
+          this.#options.sendToSelf(this.#headerTo(self, context), body, this.#receiveFromSelf, attempt);
+      },
+      cancel: () => this.#pending.close(attempts),
+    };
   }
 
   /** Sends a request to a member and ignores the reply. */
@@ -137,16 +149,18 @@ export class Exchange {
    * called.
    */
   forward(member: Member, context: Context, body: ForwardBody | RelayBody, onResponse: OnResponse): () => void {
-    const { send, cancel } = this.openAttempt(member, context, onResponse);
-    send(body);
-    return cancel;
+    const attempts = this.#register(context, [member.store], onResponse, true);
+    const request = { kind: "question", attempt: this.#extend(attempts), body } as const;
+    if (member.store !== this.#options.self) this.#sendToMember(member, this.#headerTo(member.store, context), request);
+    return () => this.#pending.close(attempts);
   }
 
   /**
    * Opens an attempt that can be sent to one member, and receive responses, any number of times until it is cancelled.
    */
   openAttempt(member: Member, context: Context, onResponse: OnResponse): OpenAttempt {
-    const attempt = this.#registerAttempt(context, [member.store], onResponse, true);
+    const attempts = this.#register(context, [member.store], onResponse, true);
+    const attempt = this.#extend(attempts);
     const header = { ...context, to: member.store };
     let isRepeated = false;
     return {
@@ -158,25 +172,22 @@ export class Exchange {
         if (member.store !== this.#options.self)
           this.#sendToMember(member, header, { kind: "question", attempt, body });
         else if (body.kind !== "forward" && body.kind !== "relay" && body.kind !== "view")
-          this.#sendToSelf(attempt, header, body);
+          this.#options.sendToSelf(header, body, this.#receiveFromSelf, attempt);
       },
-      cancel: () => void this.#pending.delete(attempt),
+      cancel: () => this.#pending.close(attempts),
     };
   }
 
   /** Sends a request to an address whose store id is unknown. Only `probe` and `reserve` requests may do this. */
   sendToAddress(address: string, body: ControlBody, onResponse: OnResponse): () => void {
-    const { outbox, transport } = this.#options;
-    const attempt = this.#registerAttempt(anyCluster, [""], onResponse);
-    outbox.post(transport.connect(address), { ...anyCluster, to: "" }, { kind: "question", attempt, body });
-    return () => void this.#pending.delete(attempt);
+    return this.sendOver(this.#options.transport.connect(address), { ...anyCluster, to: "" }, body, onResponse);
   }
 
   /** Sends a request to a store that is not a member, over the connection on which it has called. */
-  sendOver(connection: PeerConnection, header: FrameHeader, body: FencedBody, onResponse: OnResponse): () => void {
-    const attempt = this.#registerAttempt(header, [header.to], onResponse);
-    this.#options.outbox.post(connection, header, { kind: "question", attempt, body });
-    return () => void this.#pending.delete(attempt);
+  sendOver(connection: PeerConnection, header: FrameHeader, body: PageBody, onResponse: OnResponse): () => void {
+    const attempts = this.#register(header, [header.to], onResponse);
+    this.#options.outbox.post(connection, header, { kind: "question", attempt: this.#extend(attempts), body });
+    return () => this.#pending.close(attempts);
   }
 
   /** Probes a member's address if that does not lead to its store, and ignores the reply. */
@@ -193,15 +204,15 @@ export class Exchange {
     const isRecent = attempt > this.#lastAttempt - sendTimesMax;
     const sentAtMs = isRecent ? this.#sentAtMs[attempt % sendTimesMax] : undefined;
     this.#options.onAnyResponse(frame.from.store, attempt, Number.isNaN(sentAtMs) ? undefined : sentAtMs);
-    const pending = this.#pending.get(attempt);
-    if (pending === undefined) return;
-    const { context, waiting } = pending;
-    const acceptsAnyStore = waiting[0] === "";
+    const attempts = this.#pending.find(attempt);
+    if (attempts === undefined) return;
+    const { context, stores } = attempts;
+    const acceptsAnyStore = stores[0] === "";
     if (!acceptsAnyStore) {
       if (frame.cluster !== context.cluster) return;
       if (frame.epoch !== context.epoch || frame.configuration !== context.configuration) return;
     }
-    this.#deliverResponse(attempt, acceptsAnyStore ? "" : frame.from.store, body, frame.from.store);
+    this.#deliver(attempts, attempt, acceptsAnyStore ? 0 : stores.indexOf(frame.from.store), frame.from.store, body);
   }
 
   /**
@@ -216,9 +227,11 @@ export class Exchange {
     if (connection !== direct && direct.store === null) this.#options.outbox.post(direct, header, message);
   }
 
-  #sendToSelf(attempt: number, header: FrameHeader, body: FencedBody | ControlBody): void {
-    this.#options.sendToSelf(header, body, (response) => this.#deliverResponse(attempt, this.#options.self, response));
-  }
+  readonly #receiveFromSelf = (body: ResponseBody, attempt: number): void => {
+    const { self } = this.#options;
+    const attempts = this.#pending.find(attempt);
+    if (attempts !== undefined) this.#deliver(attempts, attempt, attempts.stores.indexOf(self), self, body);
+  };
 
   /** Returns the header for a store. It is cached, because successive requests nearly always have the same context. */
   #headerTo(store: StoreId, context: Context): FrameHeader {
@@ -233,24 +246,34 @@ export class Exchange {
     return header;
   }
 
-  #registerAttempt(context: Context, waiting: (StoreId | "")[], onResponse: OnResponse, isOpen = false): number {
+  #register(context: Context, stores: Attempts["stores"], onResponse: OnPageResponse, mayRepeat = false): Attempts {
+    const hasReplied = mayRepeat ? undefined : [];
+    const attempts = { first: this.#lastAttempt + 1, count: 0, context, stores, hasReplied, replies: 0, onResponse };
+    this.#pending.add(attempts);
+    return attempts;
+  }
+
+  /** Gives the next attempt number to the most recent range. */
+  #extend(attempts: Attempts): number {
     const attempt = ++this.#lastAttempt;
     this.#sentAtMs[attempt % sendTimesMax] = this.#options.clock.now();
-    this.#pending.set(attempt, { context, waiting, onResponse, isOpen });
+    attempts.count++;
+    for (let left = attempts.stores.length; left > 0; left--) attempts.hasReplied?.push(false);
     return attempt;
   }
 
-  #deliverResponse(attempt: number, slot: StoreId | "", body: ResponseBody, from?: StoreId): void {
-    const pending = this.#pending.get(attempt);
-    const index = pending?.waiting.indexOf(slot) ?? -1;
-    if (pending === undefined || index < 0) return;
-    if (!pending.isOpen) {
+  /** `position` is that of the sender among the stores that were asked. */
+  #deliver(attempts: Attempts, attempt: number, position: number, from: StoreId, body: ResponseBody): void {
+    if (position < 0) return;
+    const { first, stores, hasReplied, onResponse } = attempts;
+    if (hasReplied !== undefined) {
       // Each store's reply counts once, even if it is duplicated.
-      pending.waiting[index] = pending.waiting[pending.waiting.length - 1] as StoreId;
-      pending.waiting.pop();
+      const slot = (attempt - first) * stores.length + position;
+      if (hasReplied[slot] !== false) return;
+      hasReplied[slot] = true;
+      if (++attempts.replies === hasReplied.length) this.#pending.close(attempts);
     }
-    if (pending.waiting.length === 0) this.#pending.delete(attempt);
-    pending.onResponse(from ?? (slot as StoreId), body);
+    onResponse?.(from, body, attempt - first);
   }
 }
 

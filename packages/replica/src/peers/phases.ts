@@ -1,4 +1,4 @@
-import { BoundedMap, Timer } from "@quorate/primitives";
+import { BoundedMap, MultiMap, Timer } from "@quorate/primitives";
 import {
   type AcceptVerdict,
   type Accepted,
@@ -37,22 +37,27 @@ import {
 import type { Ballots } from "../acceptor/ballots.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
 import { ConditionalDelivery } from "./conditional-delivery.ts";
-import type { Exchange, OnResponse } from "./exchange.ts";
-import { HedgedDelivery } from "./hedged-delivery.ts";
+import type { OnPageResponse } from "./attempts.ts";
+import type { Exchange, OnResponse, RequestPage } from "./exchange.ts";
+import { HedgedDelivery, type HedgedPhase } from "./hedged-delivery.ts";
 import type { Peers } from "./peers.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
-import type { ResponseBody, FencedBody } from "../api/frame.ts";
+import type { ConditionalAcceptBody, ResponseBody, FencedBody } from "../api/frame.ts";
 import { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import {
   type QuorumContext,
-  type Gate,
   type Hedge,
   type HighestBallot,
   type InTime,
   type PhaseRule,
   Phase,
   type PhaseOptions,
+  type PhaseRequest,
+  type Poll,
   lacksQuorum,
+  late,
+  respondersOf,
+  silentStoresOf,
 } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Tickets } from "./tickets.ts";
@@ -60,7 +65,7 @@ import type { Tickets } from "./tickets.ts";
 export interface PhasesOptions {
   readonly self: StoreId;
   readonly peers: Pick<Peers, "isKnown" | "lastFrameAtMs" | "lastResponseAtMs" | "queueMovedAtMs">;
-  readonly exchange: Pick<Exchange, "request" | "lastAttempt">;
+  readonly exchange: Pick<Exchange, "request" | "openPage" | "lastAttempt">;
   readonly ballots: Ballots;
   readonly clock: Clock;
   readonly roundMs: number;
@@ -79,11 +84,27 @@ export type ReadResult = ReadVerdict | { readonly kind: "unsettled"; readonly hi
 
 const refusedKeysMax = 1_024;
 
-const late = { kind: "late" } as const;
+/** A request joins the latest phase only for this long, because it shares that phase's start. */
+const joinMs = 1;
+
+/** Sends the requests of a phase. `isWon` tells how the last of them has ended. */
+interface Delivery extends Omit<RequestPage, "cancel"> {
+  cancel(isWon: boolean): void;
+}
+
+/** A phase that further requests may join. */
+interface JoinablePhase {
+  readonly rule: unknown;
+  readonly hedge: Hedge | undefined;
+  readonly phase: Pick<Phase<never, never>, "quorumContext" | "startedAtMs" | "isOver" | "dueMs" | "add">;
+  readonly delivery: Delivery;
+}
 
 /**
- * Runs Paxos phases over the network: sends a request to all members, and ends at the first verdict or at the timeout.
- * Nothing is retransmitted, and the ballot of a phase without a verdict is never reused (R15).
+ * Runs Paxos phases over the network: sends a request to all members, and ends it at the first verdict or at the timeout.
+ * Nothing is retransmitted, and the ballot of a request without a verdict is never reused (R15).
+ *
+ * Successive requests of one kind form a page, which is one {@link Phase} and one run of messages in each frame.
  */
 export class Phases {
   /** When a phase last timed out after a whole round time without a quorum. */
@@ -100,6 +121,7 @@ export class Phases {
   readonly #open = new ChurnMap<Pick<Phase<never, never>, "dueMs" | "quorumContext" | "timeOut" | "end">, true>();
   /** All phases share one timer, because nearly all end long before their timeout. */
   readonly #timer: Timer;
+  #latest: JoinablePhase | undefined;
   #stopped = false;
 
   constructor(options: PhasesOptions) {
@@ -133,13 +155,10 @@ export class Phases {
     quorumContext: QuorumContext,
     key: string,
     ballot: Ballot,
-    { needsAllMembers, ...options }: PrepareOptions = {},
+    options: PrepareOptions = {},
   ): Promise<InTime<PrepareVerdict>> {
-    const body = { kind: "prepare", key, ballot } as const;
-    if (needsAllMembers !== true) return this.#phase(quorumContext, body, this.#rules.prepare, options);
-    // This timeout does not adapt, and a promise with a large value may take more than one round timeout (R54).
-    const timeoutMs = this.#timeouts.longestMs;
-    return this.#phase(quorumContext, body, this.#rules.thoroughPrepare, { timeoutMs, ...options });
+    const rule = options.needsAllMembers === true ? this.#rules.thoroughPrepare : this.#rules.prepare;
+    return this.#phase(quorumContext, { kind: "prepare", key, ballot }, rule, options);
   }
 
   accept(
@@ -149,8 +168,14 @@ export class Phases {
     options: PhaseOptions = {},
   ): Promise<InTime<AcceptVerdict>> {
     const { ballot, value, next } = proposal;
-    this.#checkBallot(quorumContext, ballot, next);
-    return this.#phase(quorumContext, { kind: "accept", key, ballot, value, next }, this.#rules.accept, options);
+    const body = { kind: "accept", key, ballot, value, next } as const;
+    return new Promise((onVerdict) => this.propose(quorumContext, { body, onVerdict }, options));
+  }
+
+  /** Like {@link accept}, without a promise. */
+  propose(quorumContext: QuorumContext, request: AcceptRequest, options: PhaseOptions = noOptions): void {
+    this.#checkBallot(quorumContext, request.body.ballot, request.body.next);
+    this.#start(quorumContext, request, this.#rules.accept, options);
   }
 
   /** Runs one prepare phase for several keys. A recovery names its `transaction` (M5, M6). */
@@ -175,8 +200,8 @@ export class Phases {
     const members = quorumContext.members.filter(({ store }) => store === this.#options.self);
     const local = { ...quorumContext, members, quorum: quorumOf([this.#options.self]) };
     const body = { kind: "prepareAll", keys, ballot, transaction: undefined } as const;
-    const timeoutMs = Math.min(this.#timeouts.roundMs, Math.ceil(Math.max(roundTripMs, this.latencyMs)));
-    return this.#phase(local, body, this.#rules.prepareAll(keys.length, false), { isLocal: true, timeoutMs });
+    const localTimeoutMs = Math.min(this.#timeouts.roundMs, Math.ceil(Math.max(roundTripMs, this.latencyMs)));
+    return this.#phase(local, body, this.#rules.prepareAll(keys.length, false), { localTimeoutMs });
   }
 
   acceptAll(
@@ -189,7 +214,7 @@ export class Phases {
   }
 
   commit(quorumContext: QuorumContext, { id, keys, ballots, next }: Commit): Promise<InTime<CommitVerdict>> {
-    return this.#phase(quorumContext, { kind: "commit", id, keys, ballots, next }, this.#rules.commit, {});
+    return this.#phase(quorumContext, { kind: "commit", id, keys, ballots, next }, this.#rules.commit, noOptions);
   }
 
   /**
@@ -197,27 +222,21 @@ export class Phases {
    * independently.
    */
   collect(quorumContext: QuorumContext, key: string, ballot: Ballot): Promise<InTime<CollectVerdict>> {
-    const options = { timeoutMs: this.#timeouts.roundMs };
-    return this.#phase(quorumContext, { kind: "collect", key, ballot }, this.#rules.collect, options);
+    return this.#phase(quorumContext, { kind: "collect", key, ballot }, this.#rules.collect, noOptions);
   }
 
   /**
    * Runs a quorum read, until `deadline` or the phase timeout. If this process already has a value, the stores only
    * confirm its ballot, because a ballot identifies one value (R15).
    */
-  read(quorumContext: QuorumContext, key: string, readOptions: ReadOptions): Promise<InTime<ReadResult>> {
-    const { deadline, cached, needsAllMembers, onResponse, hedge } = readOptions;
-    const { gate } = quorumContext;
-    if (gate?.isOpen === false)
-      return this.#runWhenUnblocked(gate, deadline, () => this.read(quorumContext, key, readOptions));
-    const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#options.clock.now()));
-    const rule = needsAllMembers === true ? this.#rules.thoroughRead : this.#rules.read;
-    const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs, deadline, hedge };
-    if (onResponse !== undefined) options.onResponse = onResponse;
-    if (cached?.value === undefined) return this.#phase(quorumContext, { kind: "read", key }, rule, options);
-    const { accepted, value } = cached;
-    options.confirmed = { kind: "observed", accepted, value };
-    return this.#phase(quorumContext, { kind: "confirm", key, ballot: accepted }, rule, options);
+  read(quorumContext: QuorumContext, key: string, options: ReadOptions): Promise<InTime<ReadResult>> {
+    const { deadline, cached } = options;
+    const rule = options.needsAllMembers === true ? this.#rules.thoroughRead : this.#rules.read;
+    const confirmed = cached?.value && ({ kind: "observed", accepted: cached.accepted, value: cached.value } as const);
+    const body: FencedBody = confirmed ? { kind: "confirm", key, ballot: confirmed.accepted } : { kind: "read", key };
+    return new Promise((onVerdict) =>
+      this.#start(quorumContext, { body, deadline, confirmed, onVerdict }, rule, options),
+    );
   }
 
   /** Ends all running phases without a verdict. Later phases end immediately. */
@@ -253,44 +272,93 @@ export class Phases {
     rule: PhaseRule<Reply, Verdict>,
     options: PhaseOptions,
   ): Promise<InTime<Verdict>> {
-    if (this.#stopped) return Promise.resolve<InTime<Verdict>>(late);
-    const { gate } = quorumContext;
-    if (gate?.isOpen === false) {
-      this.#options.tickets?.onNoQuorum(body);
-      return this.#runWhenUnblocked(gate, Number.POSITIVE_INFINITY, () =>
-        this.#phase(quorumContext, body, rule, options),
-      );
-    }
-    return new Promise((resolve) => {
-      let cancel: (isWon?: boolean) => void = noop;
-      const timeouts = options.isLocal === true ? this.#localTimeouts : this.#timeouts;
-      const phase = new Phase(quorumContext, rule, timeouts, this.#options.clock, options, (ended, verdict) => {
-        cancel(verdict.kind === "won");
-        this.#open.delete(ended);
-        if (this.#options.delays !== undefined && ended.tookMs >= this.#options.delays.stepMs)
-          this.#reportSlowPhase(ended, body);
-        if (options.isLocal !== true) this.#recordEnd(ended, body, verdict, options);
-        resolve(verdict);
-      });
-      if (this.#options.delays?.isDetailed === true) phase.responseTimesMs = [];
-      this.#open.set(phase, true);
-      this.#timer.fireBy(phase.dueMs);
-      void options.until?.then(() => phase.interrupt());
-      this.#options.tickets?.onPhase(body);
-      cancel = this.#send(quorumContext, body, options, (from, reply) => {
-        if (phase.recordResponse(from, reply)) this.#timer.fireBy(phase.dueMs);
-      });
-      phase.body = body;
-      phase.attempt = this.#options.exchange.lastAttempt;
-      // The local store may have replied synchronously and ended the phase.
-      if (phase.isOver) cancel();
+    return new Promise((onVerdict) => this.#start(quorumContext, { body, onVerdict }, rule, options));
+  }
+
+  #start<Reply extends ResponseBody, Verdict extends { readonly kind: string }>(
+    quorumContext: QuorumContext,
+    request: PhaseRequest<Verdict>,
+    rule: PhaseRule<Reply, Verdict>,
+    options: PhaseOptions,
+  ): void {
+    if (this.#stopped) return request.onVerdict(late);
+    if (quorumContext.gate?.isOpen === false) return this.#startWhenUnblocked(quorumContext, request, rule, options);
+    // A ticket that is renewed takes an attempt number, and so ends the page.
+    this.#options.tickets?.onPhase(request.body);
+    const { phase, delivery } = this.#join(quorumContext, rule, options) ?? this.#begin(quorumContext, rule, options);
+    phase.add(request);
+    this.#timer.fireBy(phase.dueMs);
+    delivery.add(request.body);
+  }
+
+  /** Waits until all stores in a backup snapshot have adopted its epoch, or times out if that takes too long (R25). */
+  #startWhenUnblocked<Reply extends ResponseBody, Verdict extends { readonly kind: string }>(
+    quorumContext: QuorumContext,
+    request: PhaseRequest<Verdict>,
+    rule: PhaseRule<Reply, Verdict>,
+    options: PhaseOptions,
+  ): void {
+    const { tickets, clock } = this.#options;
+    tickets?.onNoQuorum(request.body);
+    void quorumContext.gate
+      ?.waitUntilOpen(Math.min(request.deadline ?? Number.POSITIVE_INFINITY, clock.now() + this.#timeouts.roundMs))
+      .then((isOpen) => (isOpen ? this.#start(quorumContext, request, rule, options) : request.onVerdict(late)));
+  }
+
+  #join(quorumContext: QuorumContext, rule: unknown, options: PhaseOptions): JoinablePhase | undefined {
+    const latest = this.#latest;
+    if (latest === undefined || latest.rule !== rule || latest.hedge !== options.hedge || !mayShare(options))
+      return undefined;
+    const { phase, delivery } = latest;
+    const isRecent = this.#options.clock.now() < phase.startedAtMs + joinMs;
+    return phase.quorumContext === quorumContext && isRecent && delivery.isExtensible() ? latest : undefined;
+  }
+
+  #begin<Reply extends ResponseBody, Verdict extends { readonly kind: string }>(
+    quorumContext: QuorumContext,
+    rule: PhaseRule<Reply, Verdict>,
+    options: PhaseOptions,
+  ): JoinablePhase {
+    const { clock, exchange, delays } = this.#options;
+    const isLocal = options.localTimeoutMs !== undefined;
+    const answers = delays?.isDetailed === true ? new MultiMap<number, TimedAnswer>() : undefined;
+    const onEnd = (poll: Poll<Reply, Verdict>, verdict: InTime<Verdict>, tookMs: number): void => {
+      if (phase.isOver) {
+        delivery.cancel(verdict.kind === "won");
+        this.#open.delete(phase);
+        if (this.#latest === begun) this.#latest = undefined;
+      }
+      if (delays !== undefined && tookMs >= delays.stepMs)
+        reportSlowRequest(delays, quorumContext, poll, tookMs, answers?.get(poll.at));
+      if (!isLocal) this.#recordEnd(poll.request.body, verdict, tookMs, phase.isInterrupted, options);
+      poll.request.onVerdict(verdict);
+    };
+    const [timeouts, firstAttempt] = [isLocal ? this.#localTimeouts : this.#timeouts, exchange.lastAttempt + 1];
+    const phase: Phase<Reply, Verdict> = new Phase({
+      quorumContext,
+      rule,
+      options,
+      timeouts,
+      clock,
+      firstAttempt,
+      onEnd,
     });
+    const delivery = this.#openDelivery(phase, options, (store, reply, at) => {
+      answers?.add(at, { store, afterMs: clock.now() - phase.startedAtMs });
+      if (phase.recordResponse(store, reply, at)) this.#timer.fireBy(phase.dueMs);
+    });
+    this.#open.set(phase, true);
+    void options.until?.then(() => phase.interrupt());
+    const begun = { rule, hedge: options.hedge, phase, delivery };
+    this.#latest = mayShare(options) ? begun : undefined;
+    return begun;
   }
 
   #recordEnd(
-    { isInterrupted, tookMs }: Pick<Phase<never, never>, "isInterrupted" | "tookMs">,
     body: FencedBody,
     verdict: { readonly kind: string },
+    tookMs: number,
+    isInterrupted: boolean,
     { until }: PhaseOptions,
   ): void {
     // Background work that makes way for an operation must not release that operation's keys.
@@ -303,38 +371,39 @@ export class Phases {
     else if (this.hadQuorum) this.quorumMissedAtMs = this.#options.clock.now();
   }
 
-  /** Sends the request of a phase, and returns the function to call at its end. */
-  #send(
-    quorumContext: QuorumContext,
-    body: FencedBody,
-    { conditions, hedge }: PhaseOptions,
-    onResponse: OnResponse,
-  ): (isWon?: boolean) => void {
-    if (hedge !== undefined) return this.#sendHedged(quorumContext, body, hedge, onResponse);
-    if (conditions === undefined || (body.kind !== "accept" && body.kind !== "acceptAll"))
-      return this.#options.exchange.request(quorumContext.members, quorumContext.context, body, onResponse);
-    const { self, peers, exchange } = this.#options;
-    const options = { self, peers, exchange, quorumContext, onResponse };
-    const delivery = new ConditionalDelivery(options, { kind: "acceptIf", accept: body, conditions });
-    return (isWon) => {
-      const keys = body.kind === "acceptAll" ? body.keys.filter((_, at) => conditions[at]?.needsMark === true) : [];
-      if (isWon === true && keys.length > 0) this.#listenForRefusal(quorumContext, delivery, keys);
-      else delivery.cancel();
-    };
+  #openDelivery(phase: HedgedPhase, { conditions, hedge }: PhaseOptions, onResponse: OnPageResponse): Delivery {
+    const { exchange, clock } = this.#options;
+    const { quorumContext } = phase;
+    if (conditions !== undefined) return this.#openConditional(quorumContext, conditions, onResponse);
+    if (hedge === undefined) return exchange.openPage(quorumContext.members, quorumContext.context, onResponse);
+    const onEnd = (): void => void this.#open.delete(hedged);
+    const hedged = new HedgedDelivery({ exchange, phase, hedge, onResponse, onEnd }, clock.now() + this.replyMs);
+    this.#open.set(hedged, true);
+    this.#timer.fireBy(hedged.dueMs);
+    return hedged;
   }
 
-  #sendHedged(quorumContext: QuorumContext, body: FencedBody, hedge: Hedge, onResponse: OnResponse): () => void {
-    const { exchange, clock } = this.#options;
-    const delivery = new HedgedDelivery(
-      { exchange, quorumContext, body, onResponse },
-      hedge,
-      clock.now() + this.replyMs,
-    );
-    this.#open.set(delivery, true);
-    this.#timer.fireBy(delivery.dueMs);
-    return () => {
-      delivery.end();
-      this.#open.delete(delivery);
+  #openConditional(
+    quorumContext: QuorumContext,
+    conditions: ConditionalAcceptBody["conditions"],
+    onPageResponse: OnPageResponse,
+  ): Delivery {
+    const { self, peers, exchange } = this.#options;
+    const onResponse: OnResponse = (store, reply) => onPageResponse(store, reply, 0);
+    let [delivery, markedKeys]: [ConditionalDelivery | undefined, readonly string[]] = [undefined, []];
+    return {
+      isExtensible: () => false,
+      add: (body) => {
+        const accept = body as ConditionalAcceptBody["accept"];
+        if (accept.kind === "acceptAll") markedKeys = accept.keys.filter((_, at) => conditions[at]?.needsMark === true);
+        const options = { self, peers, exchange, quorumContext, onResponse };
+        delivery = new ConditionalDelivery(options, { kind: "acceptIf", accept, conditions });
+      },
+      cancel: (isWon) => {
+        if (delivery !== undefined && isWon && markedKeys.length > 0)
+          this.#listenForRefusal(quorumContext, delivery, markedKeys);
+        else delivery?.cancel();
+      },
     };
   }
 
@@ -356,29 +425,6 @@ export class Phases {
     this.#timer.fireBy(waiting.dueMs);
   }
 
-  /**
-   * Starts a phase once all stores in a backup snapshot have adopted its epoch, or times out if that takes too long
-   * (R25).
-   */
-  async #runWhenUnblocked<Verdict extends { readonly kind: string }>(
-    gate: Gate,
-    deadline: number,
-    begin: () => Promise<InTime<Verdict>>,
-  ): Promise<InTime<Verdict>> {
-    const isOpen = await gate.waitUntilOpen(Math.min(deadline, this.#options.clock.now() + this.#timeouts.roundMs));
-    return isOpen ? begin() : late;
-  }
-
-  #reportSlowPhase({ quorumContext, responders, responseTimesMs, tookMs }: SlowPhase, body: FencedBody): void {
-    const step = stepNameOf(body);
-    const key = "key" in body ? body.key : "keys" in body ? body.keys[0] : undefined;
-    if (step === undefined || key === undefined) return;
-    const silent = quorumContext.members.map(({ store }) => store).filter((store) => !responders.includes(store));
-    const responses = responseTimesMs?.map((afterMs, at) => ({ store: responders[at] as StoreId, afterMs }));
-    const slowStep = { key, step, tookMs, last: responders.at(-1), silent };
-    this.#options.delays?.onStep(responses === undefined ? slowStep : { ...slowStep, answers: responses });
-  }
-
   #timeOutDuePhases(): void {
     const now = this.#options.clock.now();
     let nextMs = Number.POSITIVE_INFINITY;
@@ -390,7 +436,28 @@ export class Phases {
   }
 }
 
-type SlowPhase = Pick<Phase<never, never>, "quorumContext" | "responders" | "responseTimesMs" | "tookMs">;
+type TimedAnswer = NonNullable<SlowStep["answers"]>[number];
+
+const noOptions: PhaseOptions = {};
+
+function mayShare({ conditions, localTimeoutMs, until, onResponse }: PhaseOptions): boolean {
+  return conditions === undefined && localTimeoutMs === undefined && until === undefined && onResponse === undefined;
+}
+
+function reportSlowRequest(
+  delays: Delays,
+  quorumContext: QuorumContext,
+  poll: Pick<Poll<unknown, unknown>, "tally"> & { readonly request: { readonly body: FencedBody } },
+  tookMs: number,
+  answers: Iterable<TimedAnswer> | undefined,
+): void {
+  const { body } = poll.request;
+  const step = stepNameOf(body);
+  const key = "key" in body ? body.key : "keys" in body ? body.keys[0] : undefined;
+  if (step === undefined || key === undefined) return;
+  const slowStep = { key, step, tookMs, last: respondersOf(poll).at(-1), silent: silentStoresOf(quorumContext, poll) };
+  delays.onStep(answers === undefined ? slowStep : { ...slowStep, answers: [...answers] });
+}
 
 /** Returns a request's step name in slow-operation reports, or undefined if no client waits for it. */
 function stepNameOf({ kind }: FencedBody): SlowStep["step"] | undefined {
@@ -418,21 +485,21 @@ function findHighestBallot(
   return { ballot, holders: reports.filter(({ reply }) => sameBallot(reply.accepted, ballot)).map(({ from }) => from) };
 }
 
-/** The placeholder for `cancel` until the request is sent. */
-function noop(): void {}
+/** An accept for one key. */
+export interface AcceptRequest extends PhaseRequest<AcceptVerdict> {
+  readonly body: Extract<FencedBody, { readonly kind: "accept" }>;
+}
 
 export interface PrepareOptions extends PhaseOptions {
   /** Whether to wait for all members before treating the register as absent. */
   readonly needsAllMembers?: boolean;
 }
 
-export interface ReadOptions {
+export interface ReadOptions extends Pick<PhaseOptions, "onResponse" | "hedge"> {
   readonly deadline: number;
   readonly cached: Register | undefined;
   /** Whether to wait for all members before treating the read as inconclusive. */
   readonly needsAllMembers?: boolean;
-  readonly onResponse?: PhaseOptions["onResponse"];
-  readonly hedge?: Hedge | undefined;
 }
 
 interface PhaseRules {
@@ -459,6 +526,7 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
       const highest = verdict.kind === "unsettled" ? findHighestBallot(quorum, responses) : undefined;
       return highest === undefined ? verdict : { kind: "unsettled", highest };
     },
+    timeoutMs: (timeouts) => timeouts.timeoutMs,
   };
   const prepare: PhaseRules["prepare"] = {
     counts: (body): body is Promised | Conflict =>
@@ -471,6 +539,8 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
     prepare,
     thoroughPrepare: {
       counts: prepare.counts,
+      // This timeout does not adapt, and a promise with a large value may take more than one round timeout (R54).
+      timeoutMs: (timeouts) => timeouts.longestMs,
       verdict: (quorumContext, responses) => {
         const verdict = prepare.verdict(quorumContext, responses);
         const needsMoreReplies = verdict.kind === "won" && verdict.found.value === undefined;
@@ -498,7 +568,7 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
     },
     read,
     thoroughRead: {
-      counts: read.counts,
+      ...read,
       verdict: (quorumContext, responses) => {
         const verdict = read.verdict(quorumContext, responses);
         const needsMoreReplies = verdict.kind === "unsettled" && responses.length < quorumContext.members.length;
@@ -508,6 +578,7 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
     collect: {
       counts: (body): body is Collected | Kept => body.kind === "collected" || body.kind === "kept",
       verdict: ({ members }, responses) => ({ kind: responses.length === members.length ? "answered" : "pending" }),
+      timeoutMs: (timeouts) => timeouts.roundMs,
     },
   };
 }

@@ -20,19 +20,21 @@ it.each([
   peers.recordFrame(third, "p" as ProposerId, 0);
   let nowMs = 0;
   const ends: (readonly [number, string])[] = [];
-  const phase = new Phase(
-    { members, quorum: quorumOf(stores) } as Partial<QuorumContext> as QuorumContext,
-    {
+  const phase = new Phase({
+    quorumContext: { members, quorum: quorumOf(stores) } as Partial<QuorumContext> as QuorumContext,
+    rule: {
       counts: (body): body is ResponseBody => body.kind === "committed",
       verdict: (__, responses) => ({ kind: responses.length < 2 ? "pending" : "won" }),
       prefersMore: ({ kind }) => kind === "won",
     },
-    new AdaptiveTimeout(roundMs),
-    { now: () => nowMs },
-    {},
-    (__, { kind }) => ends.push([nowMs, kind]),
-  );
-  for (const store of stores.slice(0, 2)) phase.recordResponse(store, { kind: "committed" });
+    options: {},
+    timeouts: new AdaptiveTimeout(roundMs),
+    clock: { now: () => nowMs },
+    firstAttempt: 1,
+    onEnd: (__, { kind }) => ends.push([nowMs, kind]),
+  });
+  phase.add({ body: { kind: "read", key: "k" }, onVerdict: () => {} });
+  for (const store of stores.slice(0, 2)) phase.recordResponse(store, { kind: "committed" }, 0);
   while (!phase.isOver) {
     nowMs = phase.dueMs;
     phase.timeOut(peers);

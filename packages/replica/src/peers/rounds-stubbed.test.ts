@@ -22,11 +22,32 @@ function createPhases(request: Exchange["request"]) {
   const clock = createManualClock();
   const ballots = new Ballots("p" as ProposerId, 0, () => {});
   const peers = new Peers();
+  const openPage: Exchange["openPage"] = (members, context, onResponse) => {
+    let [cancel, isCancelled] = [(): void => {}, false];
+    return {
+      isExtensible: () => false,
+      add: (body) => {
+        cancel = request(members, context, body, (from, reply) => onResponse(from, reply, 0));
+        if (isCancelled) cancel();
+      },
+      cancel: () => {
+        isCancelled = true;
+        cancel();
+      },
+    };
+  };
   return {
     clock,
     peers,
     ballots,
-    phases: new Phases({ self: store, peers, exchange: { request, lastAttempt: 0 }, ballots, clock, roundMs }),
+    phases: new Phases({
+      self: store,
+      peers,
+      exchange: { request, openPage, lastAttempt: 0 },
+      ballots,
+      clock,
+      roundMs,
+    }),
   };
 }
 

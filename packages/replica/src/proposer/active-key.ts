@@ -1,4 +1,4 @@
-import { type ForwardingQueue, createForwardingState } from "../forwarding/key-forwarding.ts";
+import type { ForwardingQueue } from "../forwarding/key-forwarding.ts";
 import type { Operation } from "../operations/key-queue.ts";
 import type { ReceivedBatch } from "../operations/received-batch.ts";
 import { Contention } from "./contention.ts";
@@ -12,7 +12,10 @@ export interface WaitingClaim {
 
 /** The queue of a key that this process is working on, with the state that lasts from one of its rounds to the next. */
 export interface ActiveKey extends ForwardingQueue {
-  readonly contention: Contention;
+  /** Undefined until a round fails or has to wait for its turn. */
+  contention: Contention | undefined;
+  /** The first of the local operations when the current round began. */
+  oldest: Operation | undefined;
   /** Whether a change that is still computing its result blocks the queue, so that forwarded batches are declined. */
   isBlocked: boolean;
   /**
@@ -32,13 +35,18 @@ export function createActiveKey(key: string, operations: Operation[], batches: R
     key,
     operations,
     batches,
-    forwarding: createForwardingState(),
-    contention: new Contention(),
+    forwarding: undefined,
+    contention: undefined,
+    oldest: undefined,
     isBlocked: false,
     isSlow: false,
     claims: undefined,
     onArrival: undefined,
   };
+}
+
+export function contentionOf(queue: ActiveKey): Contention {
+  return (queue.contention ??= new Contention());
 }
 
 /** Whether a task is waiting for exclusive use of the key. */

@@ -73,12 +73,4 @@ export class Contention {
     this.#ticket = undefined;
     this.#hasTriedForwarding = false;
   }
-
-  /** Forgets the failed rounds, and ends the priority. */
-  reset(): void {
-    this.#ticket?.close();
-    this.#ticket = this.#competingBallot = undefined;
-    this.#failures = this.#losses = 0;
-    this.#hasTriedForwarding = false;
-  }
 }

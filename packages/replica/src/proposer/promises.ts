@@ -1,144 +1,131 @@
 import type { ConfigurationId } from "@quorate/membership";
-import { type AcceptVerdict, type Ballot, type RecordSummary, sameBallot, zeroBallot } from "@quorate/synod";
+import { type Ballot, type Condition, type Found, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Dependencies } from "../dependencies/dependencies.ts";
-import { decodeEnvelope } from "../encoding/envelope.ts";
-import { type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
-import type { ReceivedBatch } from "../operations/received-batch.ts";
-import type { BaseState } from "../operations/round-batch.ts";
-import type { InTime, QuorumContext } from "../peers/phase.ts";
-import type { PrepareOptions } from "../peers/phases.ts";
-import { type ActiveKey, isClaimed } from "./active-key.ts";
+import { hasTransactionState } from "../encoding/envelope.ts";
+import type { QuorumContext } from "../peers/phase.ts";
 import { conditionalSkip, countersToSkip } from "./backoff.ts";
-import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
-import { type RoundFailure, reportFailure } from "./round-end.ts";
+import type { PromiseCache } from "./promise-cache.ts";
 
-export interface KeyPromisesOptions
-  extends Pick<Dependencies, "host" | "ballots" | "phases" | "conditionalAccepts" | "observe"> {
+export interface PromisesOptions extends Pick<Dependencies, "host" | "ballots" | "conditionalAccepts"> {
   readonly cache: PromiseCache;
   /** Whether other proposers have recently competed for the key. */
   readonly isContended: (key: string) => boolean;
-  /** Schedules the recovery of a transaction that a prepare phase found unfinished (M6). */
-  readonly recover: (record: RecordSummary, queue: ActiveKey) => void;
 }
 
-/** A promised ballot, with the value to build on. */
-export interface Promised extends BaseState {
-  /** After a prepare phase, the operations and batches that were queued before it began. */
-  readonly arrived?: ReadonlySet<Operation | ReceivedBatch>;
+/** A promise for one key, with the value to build on. `floor` matters only if there is none. */
+export interface KeyPromise extends Pick<Found, "value" | "floor"> {
+  readonly ballot: Ballot;
+  /** Present if only the local store has promised the ballot (R50). */
+  readonly condition?: Condition;
+}
+
+/** What differs between the callers of {@link Promises.obtain}. */
+export interface PromiseRequest<Failure> {
+  /** The number of ballots that the caller has lost so far. */
+  readonly losses: number;
+  /** The local store is not searched for these, because that read would only delay their prepare phase. */
+  readonly newKeys?: ReadonlySet<string>;
+  /** Whether the caller has no reason to doubt the local values. */
+  readonly mayBeConditional: () => boolean;
+  readonly prepare: (keys: readonly string[], ballot: Ballot) => Promise<readonly Found[] | Failure>;
 }
 
 /**
- * Provides the promise for a key's round from the cheapest of four sources:
+ * Provides the promises for writes and transactions, each from the cheapest of four sources:
  *
  * 1. Cached: a quorum gave it together with the previous round's accept.
  * 2. Recovered: the same promise, read from the local store after its eviction from the cache.
  * 3. Conditional: only the local store gives it, and the others check the value when they accept (R50).
  * 4. Prepared: a prepare phase obtains it from a quorum.
  */
-export class KeyPromises {
-  readonly #options: KeyPromisesOptions;
+export class Promises {
+  readonly #options: PromisesOptions;
 
-  constructor(options: KeyPromisesOptions) {
+  constructor(options: PromisesOptions) {
     this.#options = options;
   }
 
   /** Takes the cached promise, if there is one. */
-  take(key: string, { context }: QuorumContext): Promised | undefined {
+  take(key: string, { context }: QuorumContext): KeyPromise | undefined {
     const cached = this.#options.cache.take(key, context.configuration as ConfigurationId);
-    return cached && baseStateOf(cached);
+    return cached && { ballot: cached.ballot, value: cached.value, floor: zeroBallot };
   }
 
-  /** Obtains a promise that is not cached. With `needsPrepare`, a conditional one does not suffice. */
-  async obtain(queue: ActiveKey, quorum: QuorumContext, needsPrepare: boolean): Promise<Promised | RoundFailure> {
-    let local = await this.#recover(queue.key, quorum);
-    if (local === undefined && !needsPrepare && this.#prefersConditionalAccept(queue, quorum))
-      local = await this.#promiseLocally(queue.key, quorum);
-    return local ?? (await this.#prepare(queue, quorum));
+  /** Obtains a promise for each key. The caller must have exclusive use of them (R15). */
+  async obtain<Failure extends { readonly kind: string }>(
+    quorum: QuorumContext,
+    keys: readonly string[],
+    request: PromiseRequest<Failure>,
+  ): Promise<readonly KeyPromise[] | Failure> {
+    const { host, cache } = this.#options;
+    const known = keys.map((key) => this.take(key, quorum));
+    const recoveries = keys.flatMap((key, at) => {
+      if (known[at] !== undefined || request.newKeys?.has(key) === true || !cache.isRecoverable(key)) return [];
+      return host.loadRegister(key).then((register) => {
+        const recovered = cache.recover(key, register, quorum.context.epoch);
+        known[at] = recovered && { ...recovered, floor: zeroBallot };
+      });
+    });
+    if (recoveries.length > 0) await Promise.all(recoveries);
+    const missing = keys.filter((_, at) => known[at] === undefined);
+    if (missing.length === 0) return known as KeyPromise[];
+    const isConditional = request.mayBeConditional() && this.prefersConditionalAccept(quorum, keys);
+    let obtained = isConditional ? await this.#promiseLocally(quorum, missing) : undefined;
+    if (obtained === undefined) {
+      // Skip ahead after conflicts. A busy competitor keeps generating ballots while this node backs off, and would
+      // otherwise always win.
+      const ballot = this.draw(quorum, missing, countersToSkip(request.losses));
+      const found = await request.prepare(missing, ballot);
+      if ("kind" in found) return found;
+      obtained = found.map(({ value, floor }) => ({ ballot, value, floor }));
+    }
+    let next = 0;
+    return known.map((promise) => promise ?? (obtained[next++] as KeyPromise));
   }
 
-  /** Caches the promise for the next round, if the accept phase has obtained one. */
+  /** Draws the ballot for a prepare phase. No earlier promise for its keys is used or recovered afterwards (R15). */
+  draw({ context }: QuorumContext, keys: readonly string[], skip: number): Ballot {
+    const ballot = this.#options.ballots.draw(context.epoch, skip);
+    this.drop(keys);
+    return ballot;
+  }
+
+  /** Caches the promise that a quorum has given with a chosen value. */
+  keep(key: string, { context }: QuorumContext, ballot: Ballot, value: Uint8Array): void {
+    const { host, cache } = this.#options;
+    const localPromise = host.cachedPromiseOf(key);
+    const isOnDisk = localPromise !== undefined && sameBallot(localPromise, ballot);
+    cache.put(key, { configuration: context.configuration as ConfigurationId, ballot, value }, isOnDisk);
+  }
+
+  /** Caches the next promise if an accept has obtained it. The ballot of a failed one must not be reused (R15). */
   record(
     key: string,
-    { context }: QuorumContext,
-    proposal: { readonly value: Uint8Array; readonly next: Ballot },
-    verdict: InTime<AcceptVerdict>,
+    quorum: QuorumContext,
+    { value, next }: { readonly value: Uint8Array; readonly next: Ballot | undefined },
+    verdict: { readonly kind: string; readonly nextPromised?: boolean },
   ): void {
-    const { cache, host } = this.#options;
-    // The ballot of a failed accept must not be reused (R15).
-    if (verdict.kind !== "won") return cache.drop(key);
-    if (!verdict.nextPromised) return cache.drop(key);
-    const { next, value } = proposal;
-    const localPromise = host.cachedPromiseOf(key);
-    const isOnDisk = localPromise !== undefined && sameBallot(localPromise, next);
-    cache.put(key, { configuration: context.configuration as ConfigurationId, ballot: next, value }, isOnDisk);
+    if (verdict.kind !== "won") return this.#options.cache.drop(key);
+    if (verdict.nextPromised !== true || next === undefined) return this.#options.cache.drop(key);
+    this.keep(key, quorum, next, value);
   }
 
-  async #recover(key: string, { context }: QuorumContext): Promise<Promised | undefined> {
-    const { host, cache } = this.#options;
-    if (!cache.isRecoverable(key)) return undefined;
-    const recovered = cache.recover(key, await host.loadRegister(key), context.epoch);
-    return recovered && baseStateOf(recovered);
+  drop(keys: readonly string[]): void {
+    for (const key of keys) this.#options.cache.drop(key);
   }
 
-  /** Retries, identity rounds, lock steps and competitors suggest that the local value is stale (R50). */
-  #prefersConditionalAccept({ key, contention, operations }: ActiveKey, quorum: QuorumContext): boolean {
+  /** A refused accept leaves its operations in doubt, and so costs far more than a refused prepare (R50, M7). */
+  prefersConditionalAccept(quorum: QuorumContext, keys: readonly string[]): boolean {
     const { conditionalAccepts, isContended } = this.#options;
-    if (contention.failures > 0 || !conditionalAccepts.areWorthwhile(quorum)) return false;
-    return operations.every(isNewWrite) && !isContended(key);
+    return conditionalAccepts.areWorthwhile(quorum) && !keys.some(isContended);
   }
 
-  async #promiseLocally(key: string, quorum: QuorumContext): Promise<Promised | undefined> {
-    const { ballots, cache, conditionalAccepts } = this.#options;
-    const ballot = ballots.draw(quorum.context.epoch, conditionalSkip);
+  async #promiseLocally(quorum: QuorumContext, keys: readonly string[]): Promise<readonly KeyPromise[] | undefined> {
     // The local register is about to look like that of an evicted promise, which a quorum has given.
-    cache.drop(key);
-    const [base] = (await conditionalAccepts.promise(quorum, [key], ballot)) ?? [];
-    if (base === undefined) return undefined;
-    const { value, floor, condition } = base;
-    return { ballot, envelope: value && decodeEnvelope(value), floor, overlapsSince: quorum.overlapsSince, condition };
+    const ballot = this.draw(quorum, keys, conditionalSkip);
+    const local = await this.#options.conditionalAccepts.promise(quorum, keys, ballot);
+    // The caller would wait for a lock that only this store may still have.
+    if (local?.some(({ value }) => value !== undefined && hasTransactionState(value)) === true) return undefined;
+    return local?.map(({ value, floor, condition }) => ({ ballot, value, floor, condition }));
   }
-
-  async #prepare(queue: ActiveKey, quorum: QuorumContext): Promise<Promised | RoundFailure> {
-    const { ballots, phases, cache, observe } = this.#options;
-    const arrived = new Set<Operation | ReceivedBatch>([...queue.operations, ...queue.batches]);
-    // Skip ahead after conflicts. A busy competitor keeps generating ballots while this node backs off, and would
-    // otherwise always win.
-    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));
-    cache.drop(queue.key);
-    const verdict = await phases.prepare(quorum, queue.key, ballot, prepareOptionsOf(queue));
-    queue.onArrival = undefined;
-    if (verdict.kind !== "won") {
-      queue.contention.recordCompetitor(verdict);
-      return reportFailure(observe, "prepare", verdict);
-    }
-    const { value, floor, unfinished } = verdict.found;
-    if (unfinished !== undefined) {
-      this.#options.recover(unfinished, queue);
-      return "unfinished";
-    }
-    return { ballot, envelope: value && decodeEnvelope(value), floor, overlapsSince: quorum.overlapsSince, arrived };
-  }
-}
-
-function isNewWrite(operation: Operation): boolean {
-  return operation.kind === "change" && operation.transactionStep === undefined && !hasUnknownOutcome(operation);
-}
-
-/** Repair waits for all members only while no other work needs the key, for which a majority must suffice (R29). */
-function prepareOptionsOf(queue: ActiveKey): PrepareOptions | undefined {
-  const { operations, batches } = queue;
-  if (batches.length > 0 || isClaimed(queue) || !operations.every(({ needsAllMembers }) => needsAllMembers))
-    return undefined;
-  const { promise: until, resolve: interrupt } = Promise.withResolvers<void>();
-  queue.onArrival = () => {
-    // A series of local transactions could interrupt every retry, and run under its ticket meanwhile (R39).
-    for (const operation of operations) operation.needsAllMembers = false;
-    interrupt();
-  };
-  return { needsAllMembers: true, until };
-}
-
-/** The register exists, so the promise floor is irrelevant. */
-function baseStateOf({ ballot, value }: Pick<CachedPromise, "ballot" | "value">): BaseState {
-  return { ballot, envelope: decodeEnvelope(value), floor: zeroBallot };
 }

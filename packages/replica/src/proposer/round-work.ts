@@ -18,8 +18,8 @@ import {
 import { type ReceivedBatch, selectBatches } from "../operations/received-batch.ts";
 import { type BaseState, type Batch, buildBatch, isBlocked, needsRound } from "../operations/round-batch.ts";
 import type { InTime } from "../peers/phase.ts";
-import type { ActiveKey } from "./active-key.ts";
-import type { Promised } from "./promises.ts";
+import { type ActiveKey, contentionOf } from "./active-key.ts";
+import type { Promised } from "./key-promises.ts";
 import { type RoundEnd, reportFailure } from "./round-end.ts";
 
 export interface RoundWorkOptions extends SlowChangeOptions, Pick<Dependencies, "observe"> {
@@ -102,7 +102,7 @@ export class RoundWork {
       return "chosen";
     }
     moveInDoubtToFront(queue);
-    queue.contention.recordCompetitor(verdict);
+    contentionOf(queue).recordCompetitor(verdict);
     return reportFailure(this.#options.observe, "accept", verdict);
   }
 
