@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { sleep } from "@quorate/primitives";
 import type { BackupBegin, BackupPart, SaveBackupResponse } from "@quorate/protos/codecs";
 import type { BackupSnapshot } from "@quorate/replica";
 import { type BackupEntry, BackupResolver } from "@quorate/replica/internal";
@@ -16,8 +15,6 @@ import { PacedSender } from "../paced-sender.ts";
 
 /** How long the node waits for a consistent snapshot, which a member that is down can delay. */
 const snapshotTimeoutMs = 60_000;
-/** The longest pause between two pages. A million registers make four thousand pages. */
-const pauseMsMax = 3;
 /** The most bytes of a file in one message, as the `.proto` file promises. */
 const chunkBytesMax = 256 * 1024;
 
@@ -111,26 +108,11 @@ async function* readPages(
   call: Pick<PacedSender<never>, "throwIfClosed">,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
   const resolver = new BackupResolver();
-  const throttle = createThrottle(context);
   for await (const page of snapshot.pages()) {
     call.throwIfClosed();
     requirePermission(context, "backup", backupPermission.page);
     const deadline = context.clock.now() + snapshotTimeoutMs;
     const entries = await withExpiryTimes(context, settlePage(page, resolver), times, deadline);
     if (entries.length > 0) yield entries;
-    await throttle();
   }
-}
-
-/**
- * Returns a function to call after each page. If the node has served other requests meanwhile, it pauses for as long as
- * that page took, up to `pauseMsMax`.
- */
-function createThrottle({ inFlight, clock }: RequestContext): () => Promise<void> {
-  let [requests, since] = [inFlight.total, clock.now()];
-  return async () => {
-    const pauseMs = Math.min(pauseMsMax, clock.now() - since);
-    if (inFlight.total !== requests) await sleep(clock, pauseMs);
-    [requests, since] = [inFlight.total, clock.now()];
-  };
 }
