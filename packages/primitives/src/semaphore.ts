@@ -7,6 +7,7 @@ export class Semaphore {
     this.#free = permits;
   }
 
+  /** Starts the task synchronously if a permit is free. */
   async run<Result>(task: () => Promise<Result>): Promise<Result> {
     if (this.#free > 0) this.#free--;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));

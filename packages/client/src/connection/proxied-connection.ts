@@ -1,3 +1,4 @@
+import { Semaphore } from "@quorate/primitives";
 import { operatePath, services } from "@quorate/protos/calls";
 import { proxiedSessionTurnMs, proxiedSessionsMax, spareConnectionIdleMs } from "../limits.ts";
 import type { Call, CallEvents } from "./call.ts";
@@ -30,9 +31,7 @@ export class ProxiedConnection implements Connection {
   readonly #spares = new Set<Spare>();
   /** The blocking calls on the main connection. */
   #blockingCalls = 0;
-  #sessions = 0;
-  /** Starts the sessions that wait for their turn, oldest first. */
-  readonly #waitingSessions: (() => void)[] = [];
+  readonly #sessionTurns = new Semaphore(proxiedSessionsMax);
   #isRetired = false;
 
   constructor(main: Connection, streamsMax: number, dial: () => ConnectAttempt) {
@@ -88,27 +87,16 @@ export class ProxiedConnection implements Connection {
   }
 
   #startSession(events: CallEvents, start: (events: CallEvents) => Call): Call {
-    let timer: NodeJS.Timeout | undefined;
-    const beginTurn = (): void => void (timer = setTimeout(endTurn, proxiedSessionTurnMs).unref());
-    const endTurn = (): void => {
-      if (timer === undefined) return;
-      clearTimeout(timer);
-      timer = undefined;
-      const next = this.#waitingSessions.shift();
-      if (next === undefined) this.#sessions--;
-      else next();
-    };
-    const counted = beforeEnd(events, endTurn);
-    if (this.#sessions < proxiedSessionsMax) {
-      this.#sessions++;
-      beginTurn();
-      return start(counted);
-    }
-    const turn = Promise.withResolvers<Connection>();
-    this.#waitingSessions.push(() => {
-      beginTurn();
+    const [turn, turnEnd] = [Promise.withResolvers<Connection>(), Promise.withResolvers<void>()];
+    let hasTurn = false;
+    void this.#sessionTurns.run(() => {
+      hasTurn = true;
       turn.resolve(this.#main);
+      const timer = setTimeout(turnEnd.resolve, proxiedSessionTurnMs).unref();
+      return turnEnd.promise.then(() => clearTimeout(timer));
     });
+    const counted = beforeEnd(events, turnEnd.resolve);
+    if (hasTurn) return start(counted);
     const startAndResume = (): Call => {
       queueMicrotask(() => events.drained?.());
       return start(counted);
