@@ -56,6 +56,7 @@ const libraries: readonly Folder[] = [
       "transactions", // Multi-key transactions
       "list",
       "watch",
+      "list-snapshots", // Lists as snapshots, which subscribe to writes as watches do
       "gc", // Garbage collection
       "repair", // Anti-entropy
       "backup",

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findForbiddenPatterns, checkManifest, findMissingPaths, checkReferences } from "./tidy.ts";
+import { findForbiddenPatterns, checkManifest, findMissingPaths, checkReferences, findUnlistedLayers } from "./tidy.ts";
 
 const manifest = { name: "@quorate/a", version: "1.0.0", license: "Apache-2.0" };
 
@@ -19,6 +19,15 @@ describe("the repository hygiene check", () => {
     expect(findMissingPaths("docs/d.md", text, (path) => path === "tools/c.ts")).toEqual([
       "docs/d.md: packages/a/src/b.ts does not exist",
     ]);
+  });
+
+  it("reports a source folder that is missing from the layers of its package", () => {
+    const inSource = ["index.ts", "api/deep/a.ts", "new/a.ts", "new/b.ts", "fakes/a.test-support.ts"];
+    const files = [...inSource.map((file) => `packages/a/src/${file}`), "packages/ab/src/other/a.ts"];
+    expect(findUnlistedLayers({ path: "packages/a", layers: ["api"] }, files)).toEqual([
+      "packages/a/src/new: add the folder to the package's layers in tools/layout.ts",
+    ]);
+    expect(findUnlistedLayers({ path: "packages/a" }, files)).toEqual([]);
   });
 
   it("requires the shared version, the license and catalog dependencies in every manifest", () => {

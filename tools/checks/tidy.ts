@@ -1,6 +1,6 @@
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { folders } from "../layout.ts";
+import { type Folder, folders } from "../layout.ts";
 import { findFolderCycles } from "./folder-cycles.ts";
 import { findBrokenLinks } from "./links.ts";
 import { checkRepositoryLinks, findRemoteInstalls } from "./publication.ts";
@@ -73,6 +73,21 @@ export function checkReferences(found: WorkspacePackage, all: readonly Workspace
     : [`${found.path}/tsconfig.json: references ${actual.join(", ")}, the dependencies are ${expected.join(", ")}`];
 }
 
+/** Finds the folders under `src` that are missing from a package's layers, whose imports the linter would not check. */
+export function findUnlistedLayers(
+  { path, layers }: Pick<Folder, "path" | "layers">,
+  files: Iterable<string>,
+): readonly string[] {
+  if (layers === undefined) return [];
+  const prefix = `${path}/src/`;
+  const names = Iterator.from(files)
+    .filter((file) => file.startsWith(prefix) && /(?<!\.test|\.test-support)\.tsx?$/.test(file))
+    .flatMap((file) => file.slice(prefix.length).split("/").slice(0, -1).slice(0, 1));
+  return [...new Set(names).difference(new Set(layers))].map(
+    (name) => `${prefix}${name}: add the folder to the package's layers in tools/layout.ts`,
+  );
+}
+
 function byCodeUnits(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);
 }
@@ -115,6 +130,7 @@ function findProblems(): readonly string[] {
     ...all.flatMap((found) => checkRepositoryLinks(found, repositoryUrl)),
     ...findRuleProblems(sources),
     ...findFolderCycles(sources),
+    ...folders.flatMap((folder) => findUnlistedLayers(folder, sources.keys())),
     ...[".", ...all.map(({ path }) => path).filter((path) => path !== "test")].flatMap((path) =>
       existsSync(join(root, path, "README.md")) ? [] : [`${path}: README.md is missing`],
     ),

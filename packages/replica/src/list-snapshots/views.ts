@@ -1,8 +1,8 @@
 import { type Register, zeroBallot } from "@quorate/synod";
 import { isAccept } from "../acceptor/pending-batch.ts";
+import { notAppliedError } from "../api/error.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import { isLive } from "../encoding/digest.ts";
-import { notReadyError } from "../serving.ts";
 import { RangeIndex } from "../watch/range-index.ts";
 import type { KeyRanges } from "../list/key-ranges.ts";
 import type { Report } from "./common-state.ts";
@@ -46,7 +46,7 @@ export class Views {
           .catch((error: unknown) => {
             // A corrupt record is never skipped (R19).
             onFatal(error);
-            throw notReadyError("this node is stopping");
+            throw notAppliedError("NOT_READY", "this node is stopping");
           }),
       pageBytesMax: limits.pageBytesMax,
       onClosed: (view) => this.#close(view),
