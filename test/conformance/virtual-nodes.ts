@@ -1,8 +1,7 @@
 import type { Client as GrpcClient } from "@grpc/grpc-js";
-import { type Platform, type Timer, type Transport, connectLocally, connectWith } from "@quorate/client/local";
+import { type Platform, type Timer, type Transport, connectWith } from "@quorate/client/local";
 import { hangMs } from "@quorate/harness/wait";
 import { RpcServer, type RequestContext, inProcessConnection, randomUuid } from "@quorate/services/internal";
-import { createLocalNode } from "../../apps/node/src/embedded/local-node.ts";
 import { ServiceError } from "../../packages/services/src/store/base/error.ts";
 import { type UnaryMethod, callUnary } from "../../packages/services/src/cluster/standby/unary.ts";
 import { cliDriver } from "./drivers/cli.ts";
@@ -17,7 +16,8 @@ const url = "http://node:1";
 
 /** Returns the client that `open()` would return for this node. */
 export function embed(node: RequestContext): Cluster["node"] {
-  const { client } = connectLocally(createLocalNode(node, url), hangMs, undefined, transportTo(node));
+  const options = { endpoints: [url], timeoutMs: hangMs, discovery: false, isEmbedded: true };
+  const { client } = connectWith(transportTo(node, true), options);
   return Object.assign(client, { url });
 }
 
@@ -35,10 +35,10 @@ export function driversOf(node: RequestContext): readonly Driver[] {
   ];
 }
 
-function transportTo(node: RequestContext): Transport {
+function transportTo(node: RequestContext, isEmbedder = false): Transport {
   const server = new RpcServer(node);
   return {
-    connect: () => ({ ready: Promise.resolve(inProcessConnection(server)), cancel: () => {} }),
+    connect: () => ({ ready: Promise.resolve(inProcessConnection(server, { isEmbedder })), cancel: () => {} }),
     diagnose: () => Promise.resolve(""),
     platform: platformOf(node),
   };

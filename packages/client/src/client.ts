@@ -58,10 +58,9 @@ import type { Transaction } from "./transactions/run.ts";
 import { runTransaction } from "./transactions/transaction.ts";
 import { type TxnRequest, type TxnResponse, runTxn } from "./transactions/txn.ts";
 import { type JsonObject, update } from "./transactions/update.ts";
-import { Runner, type CallOptions, type Operator } from "./operations/runner.ts";
+import { Runner, type CallOptions } from "./operations/runner.ts";
 import { type Follow, createFollow } from "./watching/followed.ts";
 import { NetworkSource } from "./watching/network.ts";
-import type { Source } from "./watching/source.ts";
 import { createWaitFor } from "./watching/wait-for.ts";
 import { type Watch, createWatch } from "./watching/watches.ts";
 import { type DeletePrefixOptions, deletePrefix } from "./delete-prefix.ts";
@@ -306,21 +305,19 @@ export function connect(options: ConnectOptions): Client {
     parseBooleanOption("discovery", options.discovery, true),
     parseBooleanOption("directWrites", options.directWrites, false),
   );
-  return createClient(runner, runner, new NetworkSource(runner));
+  return createClient(runner);
 }
 
-/**
- * Assembles a client. The operator runs key and machine operations, the source serves watches, and the runner handles
- * everything else.
- */
-export function createClient(runner: Runner, operator: Operator, source: Source): Client {
-  const [kv, cluster] = [new KeyValue(operator), new Cluster(runner)];
+/** Assembles a client. */
+export function createClient(runner: Runner, isEmbedded = false): Client {
+  const source = new NetworkSource(runner);
+  const [kv, cluster] = [new KeyValue(runner), new Cluster(runner)];
   const watch = createWatch(runner, source);
   const locks = new Locks(runner);
   const machine = (definition: AnyMachine | string, id: string, options?: object): UntypedMachine => {
     requireOnly(options, {});
     const name = nameOf(definition);
-    return createMachineHandle(operator, name, id, createWaitFor(runner, source, name, id));
+    return createMachineHandle(runner, name, id, createWaitFor(runner, source, name, id));
   };
   return {
     get endpoints() {
@@ -331,22 +328,22 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     delete: (key, options) => kv.delete(key, options),
     deletePrefix: (prefix, options) => deletePrefix(runner, prefix, options),
     compareAndSet: (key, expected, value, options) => kv.compareAndSet(key, expected, value, options),
-    list: ((what?: ListOptions, options?: ListOptions) => list(operator, what, options)) as Client["list"],
-    listKeys: (options) => listKeys(operator, options),
-    snapshot: (keys, options) => readKeysAtomically(operator, keys, options),
+    list: ((what?: ListOptions, options?: ListOptions) => list(runner, what, options)) as Client["list"],
+    listKeys: (options) => listKeys(runner, options),
+    snapshot: (keys, options) => readKeysAtomically(runner, keys, options),
     watch,
     follow: createFollow(watch),
     machine,
     alarms: (definition, id, options) => fetchAlarms(runner, nameOf(definition), id, options),
     pending: (definition, id, options) => fetchPendingWork(runner, nameOf(definition), id, options),
-    machines: createBundleDeploymentApi(runner, operator !== runner),
+    machines: createBundleDeploymentApi(runner, isEmbedded),
     instances: createInstancesApi(runner),
     failures: createFailuresApi(runner),
     work: (definition: AnyMachine | string, handlers?: unknown, options?: WorkOptions) =>
       new PollingWorker(runner, parseWorkSettings(definition, handlers, options)),
-    transaction: (act, options) => runTransaction(runner, operator, act, options),
-    update: (key, act, options) => update(runner, operator, key, act, options),
-    txn: (request, options) => runTxn(operator, request, options),
+    transaction: (act, options) => runTransaction(runner, act, options),
+    update: (key, act, options) => update(runner, key, act, options),
+    txn: (request, options) => runTxn(runner, request, options),
     lock: (name, options) => locks.acquire(name, options),
     election: (name) => createElection(runner, locks, name),
     lease: (options) => grantRenewedLease(runner, options),
@@ -378,12 +375,12 @@ function nameOf(machine: AnyMachine | string): string {
   return typeof machine === "string" ? machine : machine.name;
 }
 
-function list(operator: Operator, what?: AnyMachine | string | ListOptions, options?: ListOptions) {
+function list(runner: Runner, what?: AnyMachine | string | ListOptions, options?: ListOptions) {
   if (typeof what === "string" || (what !== undefined && "transitions" in what))
-    return listStates(operator, what, options);
+    return listStates(runner, what, options);
   if (options !== undefined)
     throw invalidArgument("list() takes a single options object: use list(options) or list(machine, options)");
-  return listEntries(operator, what);
+  return listEntries(runner, what);
 }
 
 function checkConnectOptions(options: ConnectOptions): void {

@@ -40,7 +40,7 @@ export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode
       warn: (message) => context.log({ level: "warn", message }),
     });
     if (isReplaced)
-      return await openWith(context, { standby: true, dir: inspectDataDirectory(settings.dataDir).directory });
+      return await openWith(context, { waitToJoin: true, dir: inspectDataDirectory(settings.dataDir).directory });
     if (initial === undefined) return await restart(context);
     if (initial.state === "new" && !isWitness) return await formCluster(context, initial.others);
     return await joinCluster(
@@ -82,7 +82,7 @@ function restart(context: NodeContext): Promise<EmbeddedNode> {
   // With `join`, any other node whose store is not a member's would add itself without an admission.
   const usesSeeds = seeds.length > 0 && (hasMoved || isLearnerDirectory(directory));
   return openWith(context, {
-    ...(usesSeeds ? { join: seeds } : { standby: true }),
+    ...(usesSeeds ? { join: seeds } : { waitToJoin: true }),
     role: isWitness ? "witness" : "voter",
   });
 }
@@ -94,7 +94,7 @@ async function formCluster(context: NodeContext, others: readonly Peer[]): Promi
   // Passing `peers` would replace the member list that an interrupted founder has stored.
   if (context.settings.initial?.hasList !== true) return await openWith(context, {});
   if (others.length === 0) return await form([]);
-  return await openWhile(context, { standby: true }, (inner) => findVoters(inner, others), form);
+  return await openWhile(context, { waitToJoin: true }, (inner) => findVoters(inner, others), form);
 }
 
 async function joinCluster(context: NodeContext, urls: readonly string[]): Promise<EmbeddedNode> {
@@ -103,7 +103,7 @@ async function joinCluster(context: NodeContext, urls: readonly string[]): Promi
   const join = (role: OpenOptions["role"]) =>
     openWhile(context, { join: urls, role }, (inner) => waitForWithdrawal(inner, urls), refuse);
   // The voters of a new cluster wait until they have heard from its witness.
-  if (context.settings.initial?.state === "new") return await openWhile(context, { standby: true }, admit, join);
+  if (context.settings.initial?.state === "new") return await openWhile(context, { waitToJoin: true }, admit, join);
   return await join(await admit(context));
 }
 

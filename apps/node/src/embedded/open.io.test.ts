@@ -192,7 +192,7 @@ describe("an embedded node", () => {
     expect(await node.get("greeting")).toMatchObject({ version: 1 });
   });
 
-  it("waits to be added to a cluster if `standby` is set", async () => {
+  it("waits to be added to a cluster if `waitToJoin` is set", async () => {
     const node = await openTestNode("a");
     const before = await openTestNode("before");
     await before.close();
@@ -204,7 +204,7 @@ describe("an embedded node", () => {
       isAddRequested = true;
       adding.resolve(node.addMember("b", before.url));
     };
-    const other = await openTestNode("b", { standby: true, listen: before.url, log, logLevel: "debug" });
+    const other = await openTestNode("b", { waitToJoin: true, listen: before.url, log, logLevel: "debug" });
     expect(await adding.promise).toMatchObject({ phase: "DONE" });
     expect((await other.members()).members.map(({ name }) => name)).toEqual(["a", "b"]);
   });

@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallOptions, Client, Health, NodeStatus } from "@quorate/client";
-import { connectLocally } from "@quorate/client/local";
+import { connectWith } from "@quorate/client/local";
 import { checkOptions } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../base/log.ts";
-import { checkReady, readyMsMax, system, withCaller } from "@quorate/services/internal";
+import { checkReady, readyMsMax } from "@quorate/services/internal";
 import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/values";
 import type { NodeComponents } from "../start/compose.ts";
 import { runLifecycle } from "../start/lifecycle.ts";
 import { type RunningNode, assembleNode, openNode } from "../start/open.ts";
-import { createEmbeddedTransport, createLocalNode } from "./local-node.ts";
 import { createEmbeddedLogger } from "./log.ts";
 import { type OpenOptions, type OpenSettings, readOpenOptions } from "./options.ts";
 import { toLeaveError, toOpenError, toRunError } from "./open-error.ts";
+import { createEmbeddedTransport } from "./transport.ts";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { describeType } from "../base/text.ts";
 import type { Host } from "../start/host.ts";
@@ -152,12 +152,7 @@ function createEmbeddedClient(
   const ownUrl = options.listen.secure === true ? address : formatUrl(toConnectableUrl(options.listen));
   const transport = { ...createEmbeddedTransport(parts, [ownUrl, address]), allowEtcdKeys };
   shared.access.embedderAllowsEtcdKeys = allowEtcdKeys;
-  const connection = connectLocally(
-    createLocalNode(withCaller(shared, system), ownUrl),
-    timeoutMs,
-    undefined,
-    transport,
-  );
+  const connection = connectWith(transport, { endpoints: [ownUrl], timeoutMs, discovery: false, isEmbedded: true });
   const { client } = connection;
   host.onFailure = (error) => connection.close(toRunError(error));
   const closed = host.stopped.then((failure): End => {

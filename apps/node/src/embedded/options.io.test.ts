@@ -37,6 +37,6 @@ it("replaceFlagsWithOptions rewrites command-line flags in a message as options 
     "make a new cluster in an empty --data-dir with --form, or name another --listen-url or --machines",
   );
   expect(message).toBe(
-    "make a new cluster in an empty dir with neither peers, join nor standby, or name another listen or machines",
+    "make a new cluster in an empty dir with neither peers, join nor waitToJoin, or name another listen or machines",
   );
 });

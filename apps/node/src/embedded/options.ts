@@ -28,7 +28,7 @@ export interface OpenOptions {
   readonly store?: (() => AcceptorStore) | undefined;
   /**
    * Bootstraps a cluster: the URLs of all initial members by name, including this node. It must be the same on every
-   * node. Without `peers`, `join` or `standby`, the node forms a single-node cluster. Ignored once `dir` belongs to a
+   * node. Without `peers`, `join` or `waitToJoin`, the node forms a single-node cluster. Ignored once `dir` belongs to a
    * cluster.
    */
   readonly peers?: Readonly<Record<string, string>> | undefined;
@@ -44,6 +44,8 @@ export interface OpenOptions {
   /** An administrator's token. Required for `join` if the cluster has authentication enabled. */
   readonly token?: string | undefined;
   /** Waits until a cluster adds this node with `addMember` or `replaceMember`. */
+  readonly waitToJoin?: boolean | undefined;
+  /** @deprecated Use `waitToJoin`. A node with this option is not a standby; see `role`. */
   readonly standby?: boolean | undefined;
   /**
    * The role in which the node joins. A `standby` stores no data and relays every call to a voter, where its transitions
@@ -107,7 +109,9 @@ const flagByOption = {
   dir: "data-dir",
   peers: "initial-cluster",
   join: "join",
+  // A later option overrides an earlier one of the same flag, and is the one that messages name.
   standby: "wait-to-join",
+  waitToJoin: "wait-to-join",
   restore: "restore",
   passphraseFile: "passphrase-file",
   role: "role",
@@ -141,8 +145,8 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
     throw new UsageError(`options must be an object such as { name: "a" }, got ${describeType(options)}`);
   const problem = findOptionsProblem(options, optionNames);
   if (problem !== undefined) throw new UsageError(problem);
-  const { name, peers, join, standby, listen, http, log, logLevel, timeoutMs, signal, token } = options;
-  const modes = Object.entries({ peers, join, standby: standby || undefined });
+  const { name, peers, join, waitToJoin, standby, listen, http, log, logLevel, timeoutMs, signal, token } = options;
+  const modes = Object.entries({ peers, join, waitToJoin: waitToJoin || undefined, standby: standby || undefined });
   const bootstrap = modes.filter(([, mode]) => mode !== undefined);
   if (bootstrap.length > 1) throw new UsageError(`${bootstrap.map(([mode]) => mode).join(" and ")} cannot be combined`);
   if (options.restore !== undefined && bootstrap[0] !== undefined)
@@ -256,14 +260,14 @@ function validateMachines({ machines = [] }: OpenOptions): readonly AnyMachine[]
 const optionByFlag: ReadonlyMap<string, string> = new Map([
   ...Object.entries(flagByOption).map(([option, flag]) => [flag, option] as const),
   ["machines", "machines"],
-  // This flag has no option: it is implied if `peers`, `join` and `standby` are all absent.
-  ["form", "neither peers, join nor standby"],
+  // This flag has no option: it is implied if `peers`, `join` and `waitToJoin` are all absent.
+  ["form", "neither peers, join nor waitToJoin"],
 ]);
 
 /** Rewrites a message about flags in terms of the options of `open()`. */
 export function replaceFlagsWithOptions(message: string): string {
   return message
-    .replaceAll(/^ {2}quorate start .*$/gm, "  open({ standby: true, … }), with the other options unchanged")
+    .replaceAll(/^ {2}quorate start .*$/gm, "  open({ waitToJoin: true, … }), with the other options unchanged")
     .replaceAll(
       /(?<!^ {2}quorate .*)--([a-z-]+)/gm,
       (flag, name: string) => optionByFlag.get(name) ?? tlsOptionOf(name) ?? flag,

@@ -1,10 +1,8 @@
 import type { Transaction } from "@quorate/client";
-import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { hangMs } from "@quorate/harness/wait";
-import { describe, expect, it, onTestFinished } from "vitest";
-import { createLocalNode } from "../embedded/local-node.ts";
+import { describe, expect, it } from "vitest";
+import { connectAsEmbedder } from "../embedded/in-process.test-support.ts";
 
 const door = defineMachine({
   name: "door",
@@ -14,15 +12,8 @@ const door = defineMachine({
 
 /** `read` returns the versions of two keys. Between its reads, another client writes a, b and c atomically. */
 function setUp() {
-  const node = createLocalNode(
-    memoryNode(new MemoryReplica(), { machines: new Map([[door.name, door]]) }),
-    "http://127.0.0.1:1",
-  );
-  const [{ client }, { client: other }] = [connectLocally(node, hangMs), connectLocally(node, hangMs)];
-  onTestFinished(() => {
-    client.close();
-    other.close();
-  });
+  const node = memoryNode(new MemoryReplica(), { machines: new Map([[door.name, door]]) });
+  const [{ client }, { client: other }] = [connectAsEmbedder(node), connectAsEmbedder(node)];
   let runs = 0;
   const read = async (tx: Transaction, second = "b"): Promise<readonly number[]> => {
     const first = await tx.get("a");

@@ -2,10 +2,9 @@ import { Metadata, credentials, status } from "@grpc/grpc-js";
 import { type Client } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { clients } from "@quorate/protos/contract";
-import { system, withCaller } from "@quorate/services/internal";
 import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createLocalNode } from "../embedded/local-node.ts";
+import { connectAsEmbedder } from "../embedded/in-process.test-support.ts";
 import { startTestServers, tokenOf } from "../integration/interfaces.test-support.ts";
 import { connectClient } from "../integration/client.test-support.ts";
 
@@ -175,11 +174,10 @@ describe("idempotency keys with authentication", () => {
   it("have a separate scope for programs that embed a node", async () => {
     const { ada, enable, node } = await setUp();
     await enable();
-    const embedded = createLocalNode(withCaller(node, system), "");
-    const put = { kind: "put", key: "k", value: Buffer.from("v"), idempotencyKey: "1" } as const;
-    expect(await embedded.operate(put, hangMs)).toMatchObject({ version: 1 });
+    const put = () => connectAsEmbedder(node).client.put("k", "v", { idempotencyKey: "1" });
+    expect(await put()).toMatchObject({ version: 1 });
     expect(await incrementCounter(ada)).toBe(1);
-    expect(await embedded.operate(put, hangMs)).toMatchObject({ version: 1 });
+    expect(await put()).toMatchObject({ version: 1 });
   });
 
   it("apply to every user if they were recorded without a user", async () => {

@@ -1,9 +1,7 @@
-import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
-import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { createLocalNode } from "../embedded/local-node.ts";
+import { connectAsEmbedder } from "../embedded/in-process.test-support.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 
 const amount = {
@@ -23,15 +21,8 @@ const article = defineMachine({
 
 function setUp() {
   const replica = new MemoryReplica();
-  const node = createLocalNode(
-    memoryNode(replica, { machines: new Map([[article.name, article]]) }),
-    "http://127.0.0.1:1",
-  );
-  const [{ client }, { client: other }] = [connectLocally(node, hangMs), connectLocally(node, hangMs)];
-  onTestFinished(() => {
-    client.close();
-    other.close();
-  });
+  const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
+  const [{ client }, { client: other }] = [connectAsEmbedder(node), connectAsEmbedder(node)];
   return { replica, client, other };
 }
 

@@ -1,12 +1,10 @@
 import { type ServiceError, credentials } from "@grpc/grpc-js";
 import { type Client } from "@quorate/client";
-import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
 import { type TxnResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
-import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createLocalNode } from "../embedded/local-node.ts";
+import { connectAsEmbedder } from "../embedded/in-process.test-support.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { startGrpcServer } from "./server.test-support.ts";
 import { connectClient } from "../integration/client.test-support.ts";
@@ -31,10 +29,7 @@ async function connectOverGrpc(replica: MemoryReplica): Promise<{ readonly targe
 
 async function connectInProcess(replica: MemoryReplica): Promise<{ readonly client: Client }> {
   const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
-  const url = `http://127.0.0.1:${(await startGrpcServer(node)).port}`;
-  const connection = connectLocally(createLocalNode(node, url), hangMs);
-  onTestFinished(() => connection.close());
-  return connection;
+  return connectAsEmbedder(node);
 }
 
 const toText = (value: Uint8Array | undefined): string | undefined => value && Buffer.from(value).toString();

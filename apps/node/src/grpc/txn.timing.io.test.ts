@@ -1,8 +1,6 @@
 import { type Client } from "@quorate/client";
-import { connectLocally } from "@quorate/client/local";
-import { hangMs } from "@quorate/harness/wait";
-import { describe, expect, it, onTestFinished } from "vitest";
-import { createLocalNode } from "../embedded/local-node.ts";
+import { describe, expect, it } from "vitest";
+import { connectAsEmbedder } from "../embedded/in-process.test-support.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { startGrpcServer } from "./server.test-support.ts";
 import { connectClient } from "../integration/client.test-support.ts";
@@ -14,9 +12,7 @@ async function connectOverGrpc(): Promise<Client> {
 }
 
 async function connectInProcess(): Promise<Client> {
-  const connection = connectLocally(createLocalNode(memoryNode(new MemoryReplica()), "http://127.0.0.1:1"), hangMs);
-  onTestFinished(() => connection.close());
-  return connection.client;
+  return connectAsEmbedder(memoryNode(new MemoryReplica())).client;
 }
 
 describe.each([

@@ -74,20 +74,11 @@ export type ResponseTo<Operation extends SessionOperation> = Extract<
   { readonly kind: Operation["kind"] }
 >;
 
-/** Runs key and machine operations, over the network or on an embedded node. */
-export interface Operator {
-  readonly platform: Platform;
-  /** Bytes in the response may be views of a larger buffer. Throws synchronously if the operation cannot start. */
-  operate<Operation extends SessionOperation>(
-    name: string,
-    kind: OperationKind,
-    operation: Operation,
-    options: CallOptions,
-  ): Promise<ResponseTo<Operation>>;
-}
+/** Runs key and machine operations. */
+export type Operator = Pick<Runner, "platform" | "operate">;
 
 /** Runs a client's operations and ends them all when the client is closed. */
-export class Runner implements DirectCallOwner, Operator {
+export class Runner implements DirectCallOwner {
   readonly platform: Platform;
   readonly pool: EndpointPool;
   /** The IDs of the leases that this client renews automatically. */
@@ -176,7 +167,7 @@ export class Runner implements DirectCallOwner, Operator {
     const time = this.platform.now();
     const endpoint = this.route?.endpointFor(operation, time) ?? this.pool.getHealthyPreferred(time);
     const session = endpoint?.getReadySession(kind, time);
-    if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true) {
+    if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true || this.isDraining) {
       return this.runWithRetries(operation, kind, resolved) as Promise<ResponseTo<Operation>>;
     }
     const error = "key" in operation ? this.pool.overloadRetries.refuseLocally(time, this.operations === 1) : undefined;
@@ -214,7 +205,7 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /** Counts an operation as in flight until it is released. Throws OVERLOADED at the limit. */
-  admitOperation(operation: SessionOperation): void {
+  private admitOperation(operation: SessionOperation): void {
     const size = sizeOf(operation);
     if (this.operations >= operationsMax || this.bytes + size > operationBytesMax) throw overloadedError();
     this.operations++;
@@ -222,9 +213,10 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /** Stops counting a finished operation. */
-  releaseOperation(operation: SessionOperation): void {
+  private releaseOperation(operation: SessionOperation): void {
     this.operations--;
     this.bytes -= sizeOf(operation);
+    this.notifyIfIdle();
   }
 
   /** Runs the retry loop across endpoints. */
@@ -307,14 +299,15 @@ export class Runner implements DirectCallOwner, Operator {
     { kind, request, attempt, attemptMs, header, startMsMax = Number.POSITIVE_INFINITY }: RetriedCall<Response>,
     firstAttempt?: FirstAttempt<Response>,
   ): Promise<Response> {
-    return this.runCancellable(name, options, (timeoutMs, stop, interruption) => {
+    const run = (timeoutMs: number, stop: AbortSignal, interruption: Interruption): Promise<Response> => {
       const call = (endpoint: Endpoint, limitMs: number, limitMsMax: number) =>
         attempt(endpoint, limitMs, stop, limitMsMax);
       const operation = { timeoutMs, startMs: Math.min(timeoutMs, startMsMax), attemptMs, call, header };
       return kind === "idempotent"
         ? this.runIdempotent(name, operation, new SentAttempts(request), stop, interruption, firstAttempt)
         : runWithFailover(this.network, { ...operation, kind }, stop, interruption, firstAttempt);
-    });
+    };
+    return this.runCancellable(name, options, run, firstAttempt !== undefined);
   }
 
   /** Retries a write like a read, and derives its outcome from all its attempts (R16). */
@@ -390,23 +383,24 @@ export class Runner implements DirectCallOwner, Operator {
     }).catch(rethrowWithoutRetryAdvice);
   }
 
-  /** Runs a task that is cancelled by the caller's signal or by closing the client. */
+  /** Runs a task that is cancelled by the caller's signal or by closing the client. A drain lets one that `hasBegun` go on. */
   async runCancellable<Result>(
     name: string,
     options: CallOptions,
     run: (timeoutMs: number, stop: AbortSignal, interruption: Interruption) => Promise<Result>,
+    hasBegun = false,
   ): Promise<Result> {
     const { timeoutMs, signal } = this.resolveOptions(name, options);
     const stop = new AbortController();
     const cancel = (): void => stop.abort();
-    if (signal?.aborted === true || this.closing.signal.aborted || this.drained !== undefined) stop.abort();
+    if (signal?.aborted === true || this.closing.signal.aborted || (this.isDraining && !hasBegun)) stop.abort();
     onAbort(signal, cancel);
     this.running.add(stop);
     try {
       return await run(timeoutMs, stop.signal, (outcome) => this.cancellationError(name, outcome, signal));
     } finally {
       this.running.delete(stop);
-      if (this.running.size === 0) this.onIdle();
+      this.notifyIfIdle();
       offAbort(signal, cancel);
     }
   }
@@ -415,9 +409,14 @@ export class Runner implements DirectCallOwner, Operator {
   drain(): Promise<void> {
     this.drained ??= new Promise((resolve) => {
       this.onIdle = resolve;
-      if (this.running.size === 0) resolve();
+      this.notifyIfIdle();
     });
     return this.drained;
+  }
+
+  /** An operation on the fast path is counted, but has no controller. */
+  private notifyIfIdle(): void {
+    if (this.operations === 0 && this.running.size === 0) this.onIdle();
   }
 
   /** Cancels all operations and closes the connections. `failure` is the error that forced this, if any. */
@@ -453,11 +452,7 @@ function overloadedError(): QuorateError {
 }
 
 /** Creates the error for a response whose kind does not match its request. */
-export function wrongResponseKindError(
-  operation: SessionOperation,
-  kind: OperationKind,
-  answer: SessionAnswer,
-): QuorateError {
+function wrongResponseKindError(operation: SessionOperation, kind: OperationKind, answer: SessionAnswer): QuorateError {
   const message = `internal error: expected a ${operation.kind} response from the node, got ${answer.kind}`;
   return createError("INTERNAL", message, { outcome: kind === "read" ? "not-applied" : "unknown" });
 }

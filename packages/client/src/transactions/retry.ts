@@ -4,13 +4,13 @@ import type { Txn, TxnStep } from "@quorate/protos/contract";
 import { QuorateError, createError, withMessage } from "../error.ts";
 import { invalidArgument, requireOptions } from "../input/validate.ts";
 import { deadlineMarginMs } from "../operations/operation.ts";
-import type { CallOptions, Operator, ResponseTo, Runner } from "../operations/runner.ts";
+import type { CallOptions, ResponseTo, Runner } from "../operations/runner.ts";
 import { waitWithTimeout } from "../wait.ts";
 import type { OnceOptions } from "../operations/idempotency.ts";
 import { PrioritySender } from "./priority.ts";
 
 /** The transaction whose function is currently running, used to detect nesting. */
-const currentRun = new AsyncLocalStorage<{ readonly operator: Operator; isOver: boolean }>();
+const currentRun = new AsyncLocalStorage<{ readonly runner: Runner; isOver: boolean }>();
 
 /** The result of one run of a transaction function. `changed` means that its reads are stale and it must be retried. */
 export type RunResult<Result> = { readonly kind: "done"; readonly result: Result } | { readonly kind: "changed" };
@@ -29,11 +29,12 @@ export interface RunContext {
 
 /** Runs `runOnce` until it completes without a conflict. Any error ends the loop, in particular an unknown outcome. */
 export async function retryOnConflict<Result>(
-  { runner, operator, name }: { readonly runner: Runner; readonly operator: Operator; readonly name: string },
+  runner: Runner,
+  name: string,
   options: CallOptions,
   runOnce: (attempt: RunContext) => Promise<RunResult<Result>>,
 ): Promise<Result> {
-  checkCall(name, operator, options);
+  checkCall(name, runner, options);
   return await runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
     const { platform } = runner;
     const deadline = platform.now() + timeoutMs;
@@ -43,12 +44,12 @@ export async function retryOnConflict<Result>(
     let conflicts = 0;
     let requests = 0;
     const timeoutError = (): QuorateError => transactionTimeoutError(name, timeoutMs, conflicts, requests > 0);
-    const sender = new PrioritySender(platform, operator, name);
+    const sender = new PrioritySender(platform, runner, name);
     const attempt: RunContext = {
       sendTxn: (parts) => attempt.runOperation((callOptions) => sender.send(parts, callOptions)),
       nextTurn: () => new Promise((resolve) => platform.defer(resolve)),
       async runCallback(act) {
-        const mark = { operator, isOver: false };
+        const mark = { runner, isOver: false };
         const acting = currentRun.run(mark, async () => act());
         const waited = await waitWithTimeout(platform, Promise.allSettled([acting]), startBy - platform.now(), stop);
         mark.isOver = true;
@@ -98,11 +99,11 @@ export function rejectIdempotencyKey(name: string, options: CallOptions): void {
   }
 }
 
-function checkCall(name: string, operator: Operator, options: CallOptions): void {
+function checkCall(name: string, runner: Runner, options: CallOptions): void {
   rejectIdempotencyKey(name, options);
   requireOptions(options);
   const outer = currentRun.getStore();
-  if (outer?.isOver === false && outer.operator === operator) {
+  if (outer?.isOver === false && outer.runner === runner) {
     throw invalidArgument(
       `${name} cannot be called inside a transaction or update function, which may run more than once; use the function's argument instead`,
     );

@@ -1,7 +1,7 @@
 import type { Txn, TxnStep } from "@quorate/protos/contract";
 import { QuorateError, isTransient } from "../error.ts";
 import { invalidArgument, typeName } from "../input/validate.ts";
-import type { ResponseTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
+import type { ResponseTo, CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { type RunContext, retryOnConflict } from "./retry.ts";
 import { type ReadCache, TransactionRun, type Transaction } from "./run.ts";
@@ -18,14 +18,13 @@ const valid: Validation = { succeeded: true, results: [] };
  */
 export async function runTransaction<Result>(
   runner: Runner,
-  operator: Operator,
   act: (transaction: Transaction) => Result | Promise<Result>,
   options: CallOptions = {},
 ): Promise<Result> {
   if (typeof act !== "function")
     throw invalidArgument(`transaction requires a function such as async (tx) => { … }, got ${typeName(act)}`);
   let cache: ReadCache = new Map();
-  return await retryOnConflict({ runner, operator, name: "transaction" }, options, async (attempt) => {
+  return await retryOnConflict(runner, "transaction", options, async (attempt) => {
     const send = attempt.sendTxn;
     const run = new TransactionRun(async (success) => (await send({ success, preview: true })).results, cache);
     cache = new Map();

@@ -169,7 +169,9 @@ export class NetworkSource implements Source, StreamEvents {
       const isFinal = error.reason === "CLUSTER_ID_MISMATCH" ? this.isClusterReplaced(startedAt) : !error.retryable;
       for (const listener of this.listeners) {
         const isLate = !listener.hasStarted && listener.deadline <= this.runner.platform.now();
-        if (isFinal || (!listener.hasStarted && !error.retryable)) listener.end(error);
+        // An embedded node that is being closed ends its streams before it closes its client.
+        if (this.runner.isDraining) listener.end(undefined);
+        else if (isFinal || (!listener.hasStarted && !error.retryable)) listener.end(error);
         else if (isLate) listener.end(listener.lastError ?? error);
       }
       return undefined;

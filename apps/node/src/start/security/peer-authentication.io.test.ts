@@ -75,7 +75,7 @@ it("joining nodes receive the peer key, and use it to authenticate to a member t
   expect(await openPeerStream(n4.url).outcome).toBe("UNAUTHENTICATED");
   await n2.close();
   const back = await start("n3");
-  const successor = start("n5", { standby: true, listen: n2.url });
+  const successor = start("n5", { waitToJoin: true, listen: n2.url });
   await expectKeylessStreamOutcome("greeted", n2.url);
   const onStandby = openPeerStream(n2.url);
   expect(await onStandby.outcome).toBe("greeted");

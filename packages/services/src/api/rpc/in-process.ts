@@ -1,6 +1,6 @@
 import { messageOf } from "@quorate/primitives";
-import type { SessionFailure } from "@quorate/protos/codecs";
-import type { Credentials } from "../../store/auth/caller.ts";
+import { type SessionFailure, operateMethod, services } from "@quorate/protos/codecs";
+import { type Caller, type Credentials, system } from "../../store/auth/caller.ts";
 import type { CallEvents, ClientCall, Ending, NodeConnection } from "../../cluster/standby/port.ts";
 import { toWireError } from "../operation.ts";
 import type { Method, RpcCall, RpcServer } from "./server.ts";
@@ -14,11 +14,17 @@ export interface InProcessConnection extends NodeConnection {
 export interface InProcessOptions {
   /** Returns the `authorization` metadata of each call. */
   readonly authorization?: () => string | undefined;
+  /**
+   * Whether the client is the program that embeds the node. Its sessions and watches then run as the node itself. Its
+   * other calls present `authorization`, which names them in the audit log.
+   */
+  readonly isEmbedder?: boolean;
   /** The result of `grpc.health.v1.Health/Check`; true by default. */
   readonly isServing?: () => boolean;
 }
 
 const healthPath = "/grpc.health.v1.Health/Check";
+const embedderPaths: ReadonlySet<string> = new Set([operateMethod.path, services.Watch.Watch.path]);
 
 /** Connects a client to a node in the same process, without a socket. Messages are delivered through the node's clock. */
 export function inProcessConnection(server: RpcServer, options: InProcessOptions = {}): InProcessConnection {
@@ -39,6 +45,7 @@ export function inProcessConnection(server: RpcServer, options: InProcessOptions
           events.ended(ending);
         },
       });
+      if (options.isEmbedder === true && embedderPaths.has(path)) call.caller = system;
       calls.add(call);
       if (!isOpen) call.abort({ kind: "unsent" });
       else if (path === healthPath)
@@ -64,6 +71,7 @@ function transportFailure(code: number, message: string): SessionFailure {
 class InProcessCall implements RpcCall {
   readonly timeoutMs: number;
   readonly client: ClientCall;
+  caller: Caller | undefined;
   readonly #server: RpcServer;
   readonly #method: Method | undefined;
   readonly #metadata: Readonly<Record<string, string | undefined>>;

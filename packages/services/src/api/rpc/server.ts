@@ -9,7 +9,7 @@ import {
 } from "@quorate/protos/codecs";
 import { MemberWatches } from "@quorate/replica/internal";
 import type { RequestContext, Services } from "../../assembly/services.ts";
-import type { Credentials } from "../../store/auth/caller.ts";
+import type { Caller, Credentials } from "../../store/auth/caller.ts";
 import { anyUser, withCaller } from "../../store/auth/context.ts";
 import { deadlineOf } from "../../store/base/context.ts";
 import { headerOf } from "../../cluster/header.ts";
@@ -55,6 +55,8 @@ export interface RpcCall extends Stream<unknown, unknown>, Pick<Call, "peer"> {
   /** The values of a metadata key. */
   metadata(key: string): readonly string[];
   credentials(): Credentials;
+  /** The principal of a stream that needs no credentials, because it comes from the node's own process. */
+  readonly caller?: Caller | undefined;
 }
 
 /** Receives the result of a unary call, which saves the promises of an async function. */
@@ -259,6 +261,7 @@ export class RpcServer {
   }
 
   #streamContext(rpc: RpcCall): RequestContext {
+    if (rpc.caller !== undefined) return withCaller(this.services, rpc.caller);
     if (rpc.metadata(proxiedForKey).length > 0) return this.#proxiedClientContext(rpc);
     return this.pipeline.contextFor({ needsCaller: true }, rpc);
   }

@@ -54,7 +54,7 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
     this.#request = request;
     this.#begin = begin;
     this.#after = request.after;
-    this.#withheldMemory = request.withheldReservation ?? node.gate.watchEvents.reserve();
+    this.#withheldMemory = node.gate.watchEvents.reserve();
     this.#unsubscribe = node.access.onChange(() => this.#restartIfPermissionsChanged());
     try {
       if (node.access.isOff) this.#startInnerWatch();

@@ -31,8 +31,6 @@ export interface WatchRequest extends Pick<WatchQuery, "waitForSpace"> {
    * own, of `gate.watchEvents`, and releases it once it has counted the batch otherwise.
    */
   readonly reservation?: Reservation;
-  /** The same for a change that is held back between two batches. A consumer that no timeout can end passes its own. */
-  readonly withheldReservation?: Reservation;
 }
 
 /**

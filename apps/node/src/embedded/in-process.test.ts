@@ -1,10 +1,9 @@
-import { connectLocally } from "@quorate/client/local";
-import { eventually, hangMs } from "@quorate/harness/wait";
+import { eventually } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { createLocalNode } from "./local-node.ts";
+import { connectAsEmbedder } from "./in-process.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -15,11 +14,11 @@ const counter = defineMachine({
 function setUp() {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
-  return { replica, node, ...connectLocally(createLocalNode(node, "http://127.0.0.1:1"), hangMs) };
+  return { replica, node, ...connectAsEmbedder(node) };
 }
 
 describe("a watch on an embedded node", () => {
-  it("delivers key and typed machine events without a connection", async () => {
+  it("delivers key and typed machine events without a socket", async () => {
     const { client, node } = setUp();
     await client.put("a", "one");
     const keys = client.watch({ prefix: "" });
@@ -37,7 +36,7 @@ describe("a watch on an embedded node", () => {
     expect((await keys.next()).value).toEqual({ type: "delete", key: "a" });
     keys.close();
     counters.close();
-    expect(node.watchers.watches).toBe(0);
+    await eventually(() => expect(node.watchers.watches).toBe(0));
   });
 
   it("resumes after a transient failure without duplicate events", async () => {
@@ -68,12 +67,32 @@ describe("a watch on an embedded node", () => {
     const one = own.client.watch("a");
     await one.next();
     const last = one.next();
+    await own.drain();
     own.node.watchers.drain();
-    own.close();
     expect(await last).toMatchObject({ done: true });
     const watch = other.client.watch("a");
     await watch.next();
     other.close(new Error("the disk failed"));
     await expect(watch.next()).rejects.toMatchObject({ reason: "CLIENT_CLOSED", cause: new Error("the disk failed") });
+  });
+});
+
+describe("the client of an embedded node that is being closed", () => {
+  it("finishes the operations that it has sent, with their retries, and starts no other", async () => {
+    const own = setUp();
+    const { client, replica } = own;
+    // The first write opens the session, so that the next ones take the fast path.
+    await client.put("first", "v");
+    const change = replica.change.bind(replica);
+    let attempts = 0;
+    replica.change = (...args) =>
+      attempts++ === 0 ? Promise.reject(new OperationError("NO_QUORUM", "not-applied", "once")) : change(...args);
+    const sent = client.put("sent", "v");
+    const drained = own.drain();
+    const late = client.put("late", "v").catch((error: unknown) => error);
+    await drained;
+    expect([...replica.registers.keys()].filter((key) => key.startsWith("kv/"))).toEqual(["kv/first", "kv/sent"]);
+    expect(await sent).toMatchObject({ version: 1 });
+    expect(await late).toMatchObject({ reason: "CLIENT_CLOSED", outcome: "not-applied" });
   });
 });
