@@ -27,8 +27,6 @@ publicHoistPattern:
   - typescript
   - vite
   - vitest
-  - node-darwin-*
-  - node-linux-*
 allowBuilds:
   classic-level: false
   esbuild: false
@@ -43,7 +41,7 @@ catalog:
   "@codemirror/lint": 6.9.8
   "@codemirror/state": 6.7.6
   "@codemirror/view": 6.45.0
-  "@fastify/static": 11.0.1
+  "@fastify/static": 11.0.2
   "@grpc/grpc-js": 1.14.7
   "@grpc/proto-loader": 0.8.1
   "@grpc/reflection": 1.0.4
@@ -59,7 +57,6 @@ catalog:
   "@seriousme/openapi-schema-validator": 2.12.0
   "@sveltejs/acorn-typescript": 1.0.13
   "@types/node": ^26.6.13
-  "@types/pngjs": 6.0.5
   "@valibot/to-json-schema": 1.8.1
   "@vitest/coverage-v8": 5.1.2
   # store-level depends on the internals of these two (docs/internals/rules/storage.md).
@@ -74,19 +71,19 @@ catalog:
   etcd3: 1.1.2
   fast-check: 5.0.1
   fastest-levenshtein: 1.0.16
-  fastify: 5.12.10
+  fastify: 5.12.13
   get-tsconfig: 4.14.8
   hdr-histogram-js: 3.0.1
   knip: 6.63.0
   kubernetes-models: 5.1.0
-  # Only for the archived programs of release 0.8.0.
+  # Only for tests, and for the archived programs of release 0.8.0.
   level: 10.0.0
   oxlint-tsgolint: 7.1.2003
   oxlint: 1.101.0
   pino: 10.4.0
   playwright-core: 1.66.1
-  pngjs: 7.0.0
-  preact: 11.3.0
+  pngjs: 9.2.0
+  preact: 11.3.1
   prom-client: 15.1.3
   protobufjs: 8.8.1
   publint: 0.3.25
@@ -109,5 +106,6 @@ catalogs:
   # TypeDoc needs the JavaScript compiler API, which TypeScript 7 does not have.
   typedoc:
     typescript: 6.0.3
-minimumReleaseAgeExclude:
-  - zod@4.7.4
+permissions:
+  "@reduxjs/toolkit":
+    skills: false

@@ -70,7 +70,7 @@ const libraries: readonly Folder[] = [
     imports: ["@quorate/synod", "@quorate/varint", "node:*"],
     // Any other read of LevelDB could hold a snapshot during a write (R51).
     importsOfFile: { "src/leveldb/database.ts": ["classic-level"] },
-    inTests: ["@quorate/replica", "classic-level"],
+    inTests: ["@quorate/replica", "classic-level", "level"],
   },
   {
     path: "packages/transport-grpc",

@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 
-if (Number.parseInt(process.versions.node, 10) < 26) {
-  process.stderr.write(`error: Node.js must be 26 or later, got ${process.versions.node}\n`);
+const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+if (major < 26 || (major === 26 && minor < 14)) {
+  process.stderr.write(`error: Node.js must be 26.14 or later, got ${process.versions.node}\n`);
   process.exitCode = 1;
 } else {
   const { configureHeap } = await import("@quorate/node/memory");

@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 import type * as Cli from "./cli/main.ts";
 
-if (Number.parseInt(process.versions.node, 10) < 26) {
-  process.stderr.write(`quorate: Node.js must be 26 or later, got ${process.versions.node}\n`);
+const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+if (major < 26 || (major === 26 && minor < 14)) {
+  process.stderr.write(`quorate: Node.js must be 26.14 or later, got ${process.versions.node}\n`);
   process.exitCode = 1;
 } else {
   // Imported after the version check: an older Node.js would fail on these modules with a less helpful error.

@@ -11,7 +11,7 @@ export function messageOf(error: unknown): string {
 
 function describe(error: unknown, depth: number): string {
   // Under Jest, the errors of Node.js belong to another realm.
-  if (!(error instanceof Error) && Object.prototype.toString.call(error) !== "[object Error]") return String(error);
+  if (!(error instanceof Error) && !Error.isError(error)) return String(error);
   const { message, errors, cause } = error as Error & { readonly errors?: unknown };
   if (message !== "" || depth === causeDepthMax) return message;
   const causes: readonly unknown[] = Array.isArray(errors) ? errors.slice(0, causesMax) : [cause ?? ""];

@@ -2,9 +2,10 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { newestLevel } from "@quorate/synod/store";
-import { ClassicLevel } from "classic-level";
+import type { ClassicLevel } from "classic-level";
+import { Level } from "level";
 import { describe, expect, it } from "vitest";
-import { crc32c } from "./files/crc32c.ts";
+import { checksumOf } from "./files/checksum.ts";
 import { openLevelStore } from "./index.ts";
 import {
   batchOf,
@@ -92,14 +93,14 @@ describe("opening a directory", () => {
 
   it.each([true, false])("rejects another program's LevelDB database (compressed: %s)", async (compression) => {
     const directory = await scratchDirectory();
-    const other = new ClassicLevel(directory, { compression });
+    const other = new Level(directory, { compression });
     for (let index = 0; index < 100; index++) await other.put(`key ${index}`, "value ".repeat(1000));
     await other.close();
     // Reopening flushes the written data to a table.
     await other.open();
     await other.close();
     expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("FOREIGN");
-    const again = new ClassicLevel(directory);
+    const again = new Level(directory);
     expect(await again.get("key 99")).toBe("value ".repeat(1000));
     await again.close();
   });
@@ -111,8 +112,7 @@ describe("opening a directory", () => {
     const at = bytes.indexOf("leveldb.BytewiseComparator");
     bytes.write("leveldb.BitewiseComparator", at);
     const end = 7 + bytes.readUInt16LE(4);
-    const crc = crc32c(bytes, 6, end);
-    bytes.writeUInt32LE((((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0, 0);
+    bytes.writeUInt32LE(checksumOf(bytes, 6, end), 0);
     await writeFile(join(directory, requireDefined(manifest)), bytes);
     const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.message]).toEqual(["FOREIGN", expect.stringContaining("BitewiseComparator")]);

@@ -103,7 +103,7 @@ function describeError(thrown: unknown, message: string): string {
 }
 
 function isErrorObject(value: unknown): value is Error {
-  return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
+  return value instanceof Error || Error.isError(value);
 }
 
 /** Converts an error's `retryAfterMs`. 0 selects the usual backoff, also for the NaN of a header that did not parse. */

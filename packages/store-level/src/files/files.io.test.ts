@@ -1,31 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { crc32c } from "./crc32c.ts";
+import { checksumOf } from "./checksum.ts";
 import { FileDamage } from "./damage.ts";
 import { readLogFile } from "./log-file.ts";
 import { blockBytes, writeLog } from "./log-file.test-support.ts";
 import { requireDefined } from "../level-store.test-support.ts";
 
-describe("crc32c", () => {
-  it.each([
-    ["123456789", 0xe3069283],
-    ["", 0],
-  ])("returns the published checksum of %j", (text, expected) => {
-    const bytes = Buffer.from(text);
-    expect(crc32c(bytes, 0, bytes.length)).toBe(expected);
-  });
-
-  it("returns the published checksums of the iSCSI test patterns, at any alignment", () => {
-    const patterns = [
-      [Buffer.alloc(32), 0x8a9136aa],
-      [Buffer.alloc(32, 0xff), 0x62a8ab43],
-      [Buffer.from(Array.from({ length: 32 }, (_, index) => index)), 0x46dd794e],
-    ] as const;
-    for (const [pattern, expected] of patterns) {
-      for (let shift = 0; shift < 8; shift++) {
-        const shifted = Buffer.concat([Buffer.alloc(shift, 7), pattern]);
-        expect(crc32c(shifted, shift, shifted.length)).toBe(expected);
-      }
-    }
+describe("checksumOf", () => {
+  it("returns the masked CRC-32C of a range", () => {
+    // The published check value is 0xe3069283.
+    expect(checksumOf(Buffer.from("..123456789."), 2, 11)).toBe(0xc78ab0e5);
   });
 });
 

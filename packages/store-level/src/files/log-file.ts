@@ -1,4 +1,4 @@
-import { crc32c, mask } from "./crc32c.ts";
+import { checksumOf } from "./checksum.ts";
 import { FileDamage } from "./damage.ts";
 
 /** LevelDB's log format, which both its write-ahead logs and its manifest use. */
@@ -121,7 +121,7 @@ export function encodeLogRecord(offset: number, record: Buffer): Buffer {
     const fragment = Buffer.concat([Buffer.alloc(headerBytes), payload]);
     fragment[6] = isFirst ? (isLast ? full : first) : isLast ? last : middle;
     fragment.writeUInt16LE(payload.length, 4);
-    fragment.writeUInt32LE(mask(crc32c(fragment, 6, fragment.length)));
+    fragment.writeUInt32LE(checksumOf(fragment, 6, fragment.length));
     pieces.push(Buffer.alloc(start - at), fragment);
     at = start + fragment.length;
   }
@@ -137,7 +137,7 @@ function readFragment(bytes: Buffer, at: number): Fragment | undefined {
   const end = at + headerBytes + length;
   if (type < full || type > last || headerBytes + length > freeInBlock || end > bytes.length) return undefined;
   // The checksum covers the type and the payload.
-  if (bytes.readUInt32LE(at) !== mask(crc32c(bytes, at + 6, end))) return undefined;
+  if (bytes.readUInt32LE(at) !== checksumOf(bytes, at + 6, end)) return undefined;
   return { type, payload: bytes.subarray(at + headerBytes, end), end };
 }
 

@@ -1,5 +1,5 @@
 import { ByteReader, DecodeError } from "../records/bytes.ts";
-import { crc32c, mask } from "./crc32c.ts";
+import { checksumOf } from "./checksum.ts";
 import { FileDamage, ForeignDatabase } from "./damage.ts";
 
 const footerBytes = 48;
@@ -140,7 +140,7 @@ async function readBlock(table: TableFile, { offset, size }: Handle): Promise<Bu
 function checkBlock(file: string, bytes: Buffer, { offset, size }: Handle, bytesOffset: number): void {
   const end = offset + size;
   // The checksum covers the block and the type byte that follows it.
-  if (bytes.readUInt32LE(end + 1) !== mask(crc32c(bytes, offset, end + 1))) {
+  if (bytes.readUInt32LE(end + 1) !== checksumOf(bytes, offset, end + 1)) {
     throw new FileDamage(file, `checksum mismatch in the block at byte ${bytesOffset + offset}`);
   }
   if (bytes[end] !== 0) throw new ForeignDatabase("its tables are compressed");

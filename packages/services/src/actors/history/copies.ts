@@ -91,5 +91,5 @@ function decodeScalar(scalar: string): string {
 
 function splitAt(text: string, value: string): readonly string[] {
   if (value.length >= substringLengthMin) return text.split(value);
-  return text.split(new RegExp(`(?<![A-Za-z0-9])${value.replaceAll(/\W/g, "\\$&")}(?![A-Za-z0-9])`));
+  return text.split(new RegExp(`(?<![A-Za-z0-9])${RegExp.escape(value)}(?![A-Za-z0-9])`));
 }

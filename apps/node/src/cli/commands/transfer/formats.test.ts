@@ -96,6 +96,10 @@ describe("import formats", () => {
     ]);
   });
 
+  it.each(["test data", "YQ", "YR==", "YQ==YQ==", "-_-_"])("rejects %s as base64", async (valueBase64) => {
+    await expect(readEntries(JSON.stringify({ key: "a", valueBase64 }))).rejects.toThrow("must be standard base64");
+  });
+
   it("limits the number of JSON values per record, not in the whole input", async () => {
     const entries = Array<string>(11_000).fill('{"key":"YQ==","value":"MQ=="}').join();
     expect(await readEntries(`{"kvs":[${entries}]}`, 65_536)).toHaveLength(11_000);

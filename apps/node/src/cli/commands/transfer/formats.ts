@@ -159,21 +159,14 @@ function readTimeField(position: Position, name: string, text: unknown): number 
 
 function readBase64Field(position: Position, name: string, text: unknown): Buffer {
   if (typeof text !== "string") throw wrongTypeError(position, name, "a base64 string", text);
-  const bytes = Buffer.from(text, "base64");
-  // Node.js skips invalid characters, so only a round trip detects them. The `base64` program wraps its lines.
-  const canonical = bytes.toString("base64");
-  if (canonical === text || equalsIgnoringNewlines(canonical, text)) return bytes;
-  throw new BadRecord(position, `"${name}" must be standard base64 with padding`);
-}
-
-/** Whether `text` is `line` with line breaks. Removing them first would take memory for each one. */
-function equalsIgnoringNewlines(line: string, text: string): boolean {
-  let matched = 0;
-  for (let at = 0; at < text.length; at++) {
-    if (text[at] === line[matched]) matched++;
-    else if (text[at] !== "\n" && !text.startsWith("\r\n", at)) return false;
+  try {
+    // The decoder skips all white space, but only line breaks are expected: the `base64` program wraps its lines.
+    if (!/[ \t\f]|\r(?!\n)/.test(text))
+      return Buffer.from(Uint8Array.fromBase64(text, { lastChunkHandling: "strict" }).buffer);
+  } catch {
+    // Reported below.
   }
-  return matched === line.length;
+  throw new BadRecord(position, `"${name}" must be standard base64 with padding`);
 }
 
 /** Reads a 64-bit integer from the source text, because `JSON.parse` rounds it. */
