@@ -2,6 +2,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const keyTtlTest = `${services}/store/leases/key-ttl.test.ts`;
+const expiryTimesTest = `${services}/store/leases/expiry-times.test.ts`;
 const keptExpiryTest = `${services}/store/leases/kept-expiry.test.ts`;
 const handoverTest = `${services}/store/leases/handover.test.ts`;
 
@@ -10,22 +11,47 @@ export const ttl: readonly Mutant[] = [
   {
     name: "snapshot-revives-missing-key",
     rule: "R80",
-    breaks: "a key that has expired since its snapshot gets its whole TTL",
+    breaks: "at another voter, a key that has expired since its snapshot gets its whole TTL",
+    rewrites: [
+      { file: `${services}/store/leases/ended-countdowns.ts`, from: "endsAtMs < nowMs + ttlMsMin", to: "false" },
+    ],
+    killer: byTest(expiryTimesTest, "another voter"),
+  },
+  {
+    name: "snapshot-drops-deleted-key",
+    rule: "R80",
+    breaks: "a key that was deleted after its snapshot counts as expired if its countdown is forgotten",
     rewrites: [
       {
         file: `${services}/store/leases/expiry-times.ts`,
-        from: "undefined ? longAgo :",
-        to: "undefined ? undefined :",
+        from: "[[register, current && (await",
+        to: "[[register, current === undefined ? -Infinity : (await",
       },
     ],
-    killer: byTest(`${services}/store/leases/expiry-times.test.ts`, "without a record"),
+    killer: byTest(expiryTimesTest, "after 10,000 other countdowns"),
+  },
+  {
+    name: "snapshot-drops-revoked-key",
+    rule: "R80",
+    breaks: "a lease that was revoked after a snapshot counts as expired if its countdown is forgotten",
+    rewrites: [
+      { file: `${services}/store/leases/expiry-times.ts`, from: "countdowns.takenByMs + ttlMsMax", to: "-Infinity" },
+    ],
+    killer: byTest(expiryTimesTest, "without any record"),
+  },
+  {
+    name: "snapshot-shortens-large-lease",
+    rule: "R80",
+    breaks: "a lease that is revoked in several steps loses the time that it had left",
+    rewrites: [{ file: `${services}/store/leases/expiry.ts`, from: " && countdown.isEnding !== true", to: "" }],
+    killer: byTest(expiryTimesTest, "in several steps"),
   },
   {
     name: "snapshot-forgets-ended-countdowns",
     rule: "R80",
     breaks: "a key that is deleted or overwritten after its snapshot loses the time that it had left",
     rewrites: [{ file: `${services}/store/leases/lease.ts`, from: "node.leaseExpiry.ended.keep();", to: "" }],
-    killer: byTest(`${services}/store/leases/expiry-times.test.ts`, "whatever has happened"),
+    killer: byTest(expiryTimesTest, "whatever has happened"),
   },
   {
     name: "ttl-deletes-later-write",

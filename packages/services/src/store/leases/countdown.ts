@@ -2,7 +2,7 @@ import type { Current } from "@quorate/replica";
 import { parseTtlTag } from "../kv/ttl-tag.ts";
 import { ttlRenewalOf } from "../kv/ttl.ts";
 import type { ObservedRenewal } from "./ages.ts";
-import { isSelfContained, parseLease, leasePrefix, renewalOf } from "./content.ts";
+import { type Lease, isSelfContained, parseLease, leasePrefix, renewalOf } from "./content.ts";
 
 // Which registers expire, and from which write their TTL counts (R24). Pure.
 
@@ -13,7 +13,7 @@ const resumeMs = 5_000;
 const batchableBytesMax = 1_024;
 
 /** The TTL of a register, and the write from which it counts. */
-export type Countdown = Omit<ObservedRenewal, "atMs">;
+export type Countdown = Omit<ObservedRenewal, "atMs"> & Pick<Lease, "isEnding">;
 
 /** Returns the renewal and TTL of a register, or undefined if it does not expire by itself. */
 export function countdownOf(register: string, current: Current | undefined): Countdown | undefined {
@@ -22,7 +22,7 @@ export function countdownOf(register: string, current: Current | undefined): Cou
     const lease = parseLease(current);
     const ttlMs = lease.isEnding === true ? Math.min(lease.ttlMs, resumeMs) : lease.ttlMs;
     const isBatchable = current.payload.length <= batchableBytesMax && isSelfContained(lease);
-    return { renewal: renewalOf(current, lease), ttlMs, isBatchable };
+    return { renewal: renewalOf(current, lease), ttlMs, isBatchable, ...(lease.isEnding && { isEnding: true }) };
   }
   const ttlMs = parseTtlTag(current.tag);
   return ttlMs === undefined ? undefined : countdownFromWrite(current, ttlMs);

@@ -1,9 +1,11 @@
 import { mapConcurrently } from "@quorate/primitives";
 import type { Current } from "@quorate/replica";
 import { awaitLocalRead } from "../base/context.ts";
+import { ttlMsMax } from "../base/limits.ts";
 import { parseTtlTag } from "../kv/ttl-tag.ts";
 import { ttlRenewalOf } from "../kv/ttl.ts";
 import { leasePrefix, parseLease, renewalOf } from "./content.ts";
+import { countdownOf } from "./countdown.ts";
 import { lastRenewal } from "./ended-countdowns.ts";
 import type { LeaseContext } from "./permissions.ts";
 import { readInBatches } from "./read-each.ts";
@@ -28,11 +30,9 @@ export interface Countdowns {
 /** The maximum number of concurrent reads of an index. */
 const readsMax = 64;
 
-/** The end of a countdown that is over, if no record says since when. */
-const longAgo = Number.NEGATIVE_INFINITY;
-
 /**
  * Returns when each key expires, even if it has been overwritten or deleted since the snapshot. The time may have passed.
+ * A key whose countdown is not known may have been live, and gets the latest time at which it can expire.
  * It is undefined for a permanent key, and for a leased key unless its lease can be read.
  */
 export async function findExpiryTimes(
@@ -62,19 +62,11 @@ async function readPresentEnds(
     const current = await read(register);
     const ends: readonly (readonly [string, number | undefined])[] = register.startsWith(leasePrefix)
       ? await endsOfLeasedKeys(register, current, byRegister.get(register) ?? [], countdowns)
-      : [[register, await endOfPresentTtl(register, current, countdowns)]];
+      : [[register, current && (await countdowns.endOf(register, ttlRenewalOf(current)))]];
     return { ends, bytes: current?.payload.length ?? 0 };
   };
   const batches = await Array.fromAsync(readInBatches([...byRegister.keys()], readEnds));
   return new Map(batches.flatMap(({ ends }) => ends));
-}
-
-async function endOfPresentTtl(
-  key: string,
-  current: Current | undefined,
-  countdowns: Countdowns,
-): Promise<number | undefined> {
-  return current === undefined ? longAgo : await countdowns.endOf(key, ttlRenewalOf(current));
 }
 
 async function endsOfLeasedKeys(
@@ -84,7 +76,7 @@ async function endsOfLeasedKeys(
   countdowns: Countdowns,
 ): Promise<readonly (readonly [string, number])[]> {
   const lease = current && parseLease(current);
-  const endedAtMs = (await countdowns.endOf(register, lastRenewal)) ?? longAgo;
+  const endedAtMs = (await countdowns.endOf(register, lastRenewal)) ?? countdowns.takenByMs + ttlMsMax;
   if (current === undefined || lease === undefined || lease.isEnding === true)
     return keys.map(({ key }) => [key, endedAtMs]);
   const endsAtMs = (await countdowns.endOf(register, renewalOf(current, lease))) ?? countdowns.takenByMs + lease.ttlMs;
@@ -104,7 +96,12 @@ function countdownsOfNode(node: LeaseContext, takenByMs: number, deadline: numbe
         : await ttlExpiry.leftMs(register, renewal);
       return leftMs === undefined ? leaseExpiry.ended.get(register, renewal) : clock.now() + leftMs;
     },
-    read: (register) => node.replica().read(register, deadline),
+    async read(register) {
+      const current = await node.replica().read(register, deadline);
+      // The local store may not have the end of a lease yet.
+      leaseExpiry.recordIfEnded(register, countdownOf(register, current));
+      return current;
+    },
   };
 }
 

@@ -2,7 +2,7 @@ import type { Clock, Current } from "@quorate/replica";
 import { LeaseAges, type ObservedRenewal } from "./ages.ts";
 import { isTrackedInMemory, leasePrefix } from "./content.ts";
 import { type Countdown, countdownOf } from "./countdown.ts";
-import { EndedCountdowns, lastRenewal } from "./ended-countdowns.ts";
+import { EndedCountdowns } from "./ended-countdowns.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /**
@@ -69,9 +69,17 @@ export class LeaseExpiry {
   stored(register: string, current: Current | undefined): void {
     if (this.#isStopped) return;
     const countdown = countdownOf(register, current);
+    this.recordIfEnded(register, countdown);
     if (countdown === undefined) this.#stopCountdown(register);
     else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#startCountdown(register, countdown);
     else this.ages.setBatchable(register, countdown.isBatchable);
+  }
+
+  /** Records when a lease would have expired, if its present countdown shows that it is gone or being deleted (R80). */
+  recordIfEnded(register: string, countdown: Countdown | undefined): void {
+    if (countdown !== undefined && countdown.isEnding !== true) return;
+    const seen = register.startsWith(leasePrefix) ? this.ages.get(register) : undefined;
+    if (seen !== undefined) this.ended.addLease(register, seen.atMs + seen.ttlMs);
   }
 
   /** Drops the countdowns of keys that were saved with those of leases. The index must have adopted them. */
@@ -103,8 +111,6 @@ export class LeaseExpiry {
   }
 
   #stopCountdown(register: string): void {
-    const seen = register.startsWith(leasePrefix) ? this.ages.get(register) : undefined;
-    if (seen !== undefined) this.ended.add(register, lastRenewal, seen.atMs + seen.ttlMs);
     this.ages.forget(register);
     this.#tasks.clear(register);
   }
@@ -115,6 +121,7 @@ export class LeaseExpiry {
     const countdown = countdownOf(register, await expireRegister(register, seen.renewal, seen.isBatchable));
     // The local store has reported a write meanwhile, which may be newer than this response.
     if (this.ages.get(register) !== seen) return;
+    this.recordIfEnded(register, countdown);
     if (countdown === undefined) this.#stopCountdown(register);
     // The local store missed the renewal, so the TTL counts from this response.
     else this.#startCountdown(register, countdown);
