@@ -1,13 +1,16 @@
 import { randomBytes } from "node:crypto";
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, createCluster, quorate } from "@quorate/harness";
+import { type Cluster, createCluster, httpRequest, planMember, quorate, spawnMember } from "@quorate/harness";
 import { Wire, startProxy } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos/contract";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { connectTo } from "../etcd/support/connection.ts";
+import { requireProgram } from "../support/programs.ts";
+import { defaultProxies } from "./proxy-servers.ts";
 import { connectRawNode } from "./support/raw.ts";
 
 // Every call finishes in about the time of its bytes on a link of 2 Mbit/s, and sends them about once.
@@ -28,9 +31,9 @@ interface Sides {
   readonly near: Client;
   readonly far: Client;
   readonly grpcUrl: string;
-  readonly httpUrl: string;
   readonly prefix: string;
-  cli(...args: string[]): Promise<string>;
+  readonly rest: (method: string, path: string, body?: string) => ReturnType<typeof httpRequest>;
+  readonly cli: (...args: string[]) => Promise<string>;
   readonly file: string;
 }
 
@@ -90,16 +93,14 @@ const cases: Readonly<Record<string, Case>> = {
   },
   "a REST put and get": {
     megabytes: 2,
-    async run({ httpUrl, prefix }) {
-      const signal = AbortSignal.timeout(timeoutMs);
-      expect((await fetch(`${httpUrl}/v1/kv/${prefix}0`, { method: "PUT", body: text(), signal })).ok).toBe(true);
-      expect(await (await fetch(`${httpUrl}/v1/kv/${prefix}0`, { signal })).text()).toHaveLength(megabyte);
+    async run({ rest, prefix }) {
+      expect((await rest("PUT", `/v1/kv/${prefix}0`, text())).status).toBe(201);
+      expect((await rest("GET", `/v1/kv/${prefix}0`)).body).toHaveLength(megabyte);
     },
   },
 };
 
-const clientCases: Readonly<Record<string, Case>> = {
-  ...cases,
+const longCases: Readonly<Record<string, Case>> = {
   "five gets at once, which outlast the node's keepalive": {
     megabytes: 5,
     prepare: putLarge(5),
@@ -111,6 +112,18 @@ const clientCases: Readonly<Record<string, Case>> = {
     run: ({ far, prefix }) =>
       Promise.all([...times(5, (index) => far.put(`${prefix}new${index}`, text())), far.get(`${prefix}0`)]),
   },
+};
+
+/** It needs a node of its own, and values that cannot be compressed. */
+const backup: Case = {
+  megabytes: 5,
+  prepare: ({ near }) => Promise.all(times(5, (index) => near.put(`${index}`, randomBytes(megabyte)))),
+  run: ({ cli, file }) => cli("backup", "save", file),
+};
+
+const clientCases: Readonly<Record<string, Case>> = {
+  ...cases,
+  ...longCases,
   "a thousand small gets at once": {
     megabytes: 1.1,
     prepare: putSmall,
@@ -197,38 +210,57 @@ async function openSlowLink(url: string, wires: Wire[], closing: AsyncDisposable
   const [there, back] = [new Wire(bandwidth), new Wire(bandwidth)];
   proxy.link.set({ kind: "impair", there: { kind: "wire", wire: there }, back: { kind: "wire", wire: back } });
   wires.push(there, back);
-  return proxy.url;
+  return proxy.url.replace("http:", new URL(url).protocol);
+}
+
+/** Expects that `run` sends about this much over the wires. */
+async function expectSent(megabytes: number, wires: readonly Wire[], run: () => Promise<unknown>): Promise<void> {
+  const sentMegabytes = (): number => wires.reduce((sum, { sentBytes }) => sum + sentBytes, 0) / megabyte;
+  const before = sentMegabytes();
+  await run();
+  expect(sentMegabytes() - before).toBeGreaterThan(0.9 * megabytes);
+  expect(sentMegabytes() - before).toBeLessThan(1.2 * megabytes);
 }
 
 async function runCase(
-  cluster: Cluster,
+  { directory, tls }: Pick<Cluster, "directory" | "tls">,
   { megabytes, prepare, run }: Case,
   urls: { readonly near: string; readonly grpcUrl: string; readonly httpUrl: string },
   wires: readonly Wire[],
 ): Promise<void> {
   const { grpcUrl, httpUrl } = urls;
-  const [near, far] = [urls.near, grpcUrl].map((url) => connect({ endpoints: [url], discovery: false, timeoutMs })) as [
-    Client,
-    Client,
-  ];
+  const connectVia = (url: string): Client => connect({ endpoints: [url], discovery: false, timeoutMs, tls });
+  const [near, far] = [connectVia(urls.near), connectVia(grpcUrl)];
   const prefix = `${crypto.randomUUID()}-`;
+  const tlsFlags = tls ? ["--cacert", tls.ca, "--cert", tls.cert, "--key", tls.key] : [];
+  const common = ["--endpoints", grpcUrl, "--no-discovery", "--timeout", `${timeoutMs}ms`, ...tlsFlags];
   const cli = async (...args: string[]): Promise<string> => {
-    const result = await quorate([...args, "--endpoints", grpcUrl, "--timeout", `${timeoutMs}ms`], { timeoutMs });
+    const result = await quorate([...args, ...common], { timeoutMs });
     expect(result.code, result.stderr).toBe(0);
     return result.stdout;
   };
-  const sides = { near, far, grpcUrl, httpUrl, prefix, cli, file: join(cluster.directory, prefix) };
-  const sentMegabytes = (): number => wires.reduce((sum, { sentBytes }) => sum + sentBytes, 0) / megabyte;
+  const files = tls && { ca: await readFile(tls.ca), cert: await readFile(tls.cert), key: await readFile(tls.key) };
+  const rest: Sides["rest"] = (method, path, body) =>
+    httpRequest(httpUrl + path, { method, signal: AbortSignal.timeout(timeoutMs), ...files }, body);
+  const sides = { near, far, grpcUrl, prefix, rest, cli, file: join(directory, prefix) };
   try {
     await prepare?.(sides);
-    const before = sentMegabytes();
-    await run(sides);
-    expect(sentMegabytes() - before).toBeGreaterThan(0.9 * megabytes);
-    expect(sentMegabytes() - before).toBeLessThan(1.2 * megabytes);
+    await expectSent(megabytes, wires, () => run(sides));
   } finally {
     near.close();
     far.close();
   }
+}
+
+/** Runs a case on a node of its own. */
+async function runOnOwnNode(one: Case, tls: boolean): Promise<void> {
+  await using closing = new AsyncDisposableStack();
+  const cluster = closing.adopt(await createCluster({ flags: [], tls }), (started) => started.close());
+  await cluster.form({ name: "a" });
+  const [{ info }, wires] = [cluster.node("a"), [] as Wire[]];
+  const grpcUrl = await openSlowLink(info.grpcUrl, wires, closing);
+  const httpUrl = await openSlowLink(info.httpUrl, wires, closing);
+  await runCase(cluster, one, { near: info.grpcUrl, grpcUrl, httpUrl }, wires);
 }
 
 describe("a client on a slow link completes", () => {
@@ -246,6 +278,36 @@ describe("a client on a slow link completes", () => {
     const httpUrl = await openSlowLink(info.httpUrl, wires, closing);
     await runCase(cluster, one, { near: info.grpcUrl, grpcUrl, httpUrl }, wires);
   });
+
+  it.concurrent("a backup", () => runOnOwnNode(backup, false));
+});
+
+const layeredCases = Object.entries({
+  ...longCases,
+  "a REST put and get": cases["a REST put and get"],
+  "a backup": backup,
+});
+
+describe("a client with TLS on a slow link completes", () => {
+  it.concurrent.each(layeredCases)("%s", (_, one) => runOnOwnNode(one, true));
+});
+
+describe("a client with a slow link to nginx completes", () => {
+  it.concurrent.for(layeredCases)("%s", async ([, one], context) => {
+    const program = requireProgram(context, "nginx");
+    await using closing = new AsyncDisposableStack();
+    const cluster = closing.adopt(await createCluster({ flags: [] }), (started) => started.close());
+    const { directory } = cluster;
+    expect((await quorate(["cert", "proxy=127.0.0.1", "--out", directory])).code).toBe(0);
+    await cluster.form({ name: "a" });
+    const proxy = await defaultProxies.nginx({ program, folder: directory }, cluster.node("a").info);
+    closing.defer(() => proxy.stop());
+    const wires: Wire[] = [];
+    const url = await openSlowLink(proxy.url, wires, closing);
+    const pathOf = (name: string): string => join(directory, name);
+    const tls = { ca: pathOf("ca.pem"), cert: pathOf("client.pem"), key: pathOf("client.key") };
+    await runCase({ directory, tls }, one, { near: proxy.url, grpcUrl: url, httpUrl: url }, wires);
+  });
 });
 
 describe("a standby with a slow link to its voter relays", () => {
@@ -257,5 +319,19 @@ describe("a standby with a slow link to its voter relays", () => {
     await cluster.start("a", ["--form", "--listen-url", near, "--advertise-url", advertised]);
     const { grpcUrl, httpUrl } = (await cluster.start("s", ["--join", advertised, "--role", "standby"])).info;
     await runCase(cluster, one, { near, grpcUrl, httpUrl }, wires);
+  });
+});
+
+it("a client of quorate-etcd on a slow link completes a put and a get", async () => {
+  await using closing = new AsyncDisposableStack();
+  const cluster = closing.adopt(await createCluster({ flags: [] }), (started) => started.close());
+  const member = await cluster.adopt(spawnMember(await planMember(cluster.directory, "m"))).ready();
+  const wires: Wire[] = [];
+  const etcd = connectTo(await openSlowLink(member.url, wires, closing));
+  // About the largest value that etcd accepts.
+  const [key, value] = [Buffer.from("k"), randomBytes(1.5 * megabyte)];
+  await expectSent(1.5, wires, () => etcd.call("put", { key, value }));
+  await expectSent(1.5, wires, async () => {
+    expect(value.equals((await etcd.call("range", { key })).kvs[0].value)).toBe(true);
   });
 });
