@@ -71,7 +71,7 @@ it("with mutual TLS and authentication, a member list converges, and every node 
     expect(JSON.parse((await cli("n3", ...replace)).stdout)).toMatchObject({ result });
     // n2 reports COMMITTED until one of its own polls has reached a quorum of the new members (R11).
     await eventually(async () =>
-      expect((await cli("n2", "reconfig", "status")).stderr).toContain("last change swap (add n4; remove n1): DONE"),
+      expect((await cli("n2", "reconfig", "status")).stdout).toContain("last change swap (add n4; remove n1): DONE"),
     );
     expect(await at("n3").reconfigure(listOf("n2", "n3", "n4"))).toMatchObject({ silent: ["n4"] });
     await eventually(() => expect(states.at(-1)?.unreachable).toEqual([cluster.node("n4").info.storeId]));

@@ -14,7 +14,7 @@ async function start(node: string, options: Partial<ServeReplicaOptions> = {}) {
   const quiet = { observe: () => {}, onTransportEvent: () => {} };
   const served = await serveReplica({ node, address: "http://127.0.0.1:0", store, ...quiet, ...options });
   onTestFinished(() => served.close());
-  return { ...served, name: node, peerUrl: served.address };
+  return { ...served, name: node };
 }
 
 function clientOf(options: Parameters<typeof connect>[0]) {
@@ -41,8 +41,8 @@ it("with mutual TLS, only the selected certificate changes the members, and a wi
     tls,
     admin: async ({ subject }: { subject: string }) => subject === "CN=operator",
   };
-  const members = [await start("a", options), await start("b", options), await start("c", options)] as const;
-  const [a, b, c] = members;
+  const [a, b, c] = [await start("a", options), await start("b", options), await start("c", options)];
+  const members = [a, b, c].map(({ name, address }) => ({ name, peerUrl: address }));
   await a.replica.form();
   await a.replica.change("k", () => ({ kind: "write", payload: Uint8Array.of(7), output: null }), deadlineIn(hangMs));
   const denied = clientOf({ endpoints: [a.address], tls: filesOf("app") }).reconfigure(members);
