@@ -66,7 +66,7 @@ export { findFirstIndex } from "./encoding/search.ts";
 export { copyShortLived, copyOf } from "./encoding/slab.ts";
 export { readRecords, encodeRecord, recordName } from "./encoding/transaction-record.ts";
 export type { SecondaryUpdate, Lock, TransactionState } from "./encoding/transaction-state.ts";
-export { isAgreedByAll } from "./gc/tombstone-round.ts";
+export { isAgreedByAll } from "./proposer/rewrite.ts";
 export { findIndexMismatch } from "./indexing/verify.ts";
 export { UnsettledKeys } from "./list-snapshots/unsettled-keys.ts";
 export { levelFailpoints } from "./membership/level-migration.ts";

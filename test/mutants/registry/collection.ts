@@ -50,14 +50,14 @@ export const collection: readonly Mutant[] = [
     name: "collection-without-agreement",
     rule: "R14",
     breaks: "a tombstone that some stores lack is removed without an accept",
-    rewrites: [{ file: "packages/replica/src/gc/tombstone-round.ts", from: "sameBallot(accepted, first) && ", to: "" }],
+    rewrites: [{ file: "packages/replica/src/proposer/rewrite.ts", from: "sameBallot(accepted, first) && ", to: "" }],
     killer: bySimulator(),
   },
   {
     name: "collection-despite-a-record",
     rule: "R14, M9",
     breaks: "a tombstone is removed while a store has the record of its transaction",
-    rewrites: [{ file: "packages/replica/src/gc/tombstone-round.ts", from: " && !record", to: "" }],
+    rewrites: [{ file: "packages/replica/src/proposer/rewrite.ts", from: " && !record", to: "" }],
     killer: byTest("packages/replica/src/gc/collector.test.ts", "still has a record of"),
   },
   {
@@ -95,7 +95,7 @@ export const collection: readonly Mutant[] = [
     name: "large-page-never-split",
     rule: "R14",
     breaks: "a few large values keep a whole page of tombstones from being collected",
-    rewrites: [{ file: "packages/replica/src/gc/tombstone-round.ts", from: "keys.length === 1 ||", to: "true ||" }],
+    rewrites: [{ file: "packages/replica/src/proposer/rewrite.ts", from: "keys.length > 1", to: "false" }],
     killer: byTest("packages/replica/src/gc/without-accept.test.ts", "has missed large values"),
   },
   {
@@ -104,9 +104,9 @@ export const collection: readonly Mutant[] = [
     breaks: "a re-created key is garbage collected as if it were deleted",
     rewrites: [
       {
-        file: "packages/replica/src/gc/tombstone-round.ts",
-        from: "if (value === undefined || !isTombstone(value)) return",
-        to: "if (value === undefined) return",
+        file: "packages/replica/src/gc/collector.ts",
+        from: ", isWanted: isTombstone",
+        to: "",
       },
       {
         file: "packages/replica/src/acceptor/vote.ts",
@@ -192,9 +192,9 @@ export const collection: readonly Mutant[] = [
     breaks: "the accept of a collection carries a promise for a next round",
     rewrites: [
       {
-        file: "packages/replica/src/gc/tombstone-round.ts",
-        from: "{ ballot, value, next: undefined }, tracker",
-        to: "{ ballot, value, next: { ...ballot, counter: ballot.counter + 1 } }, tracker",
+        file: "packages/replica/src/proposer/rewrite.ts",
+        from: "{ ballot, value, next: undefined }, replies",
+        to: "{ ballot, value, next: { ...ballot, counter: ballot.counter + 1 } }, replies",
       },
     ],
     killer: bySimulator(),
@@ -275,9 +275,14 @@ export const collection: readonly Mutant[] = [
     breaks: "operations that arrive during a collection attempt wait for its slowest member",
     rewrites: [
       {
-        file: "packages/replica/src/peers/phases.ts",
-        from: "    void options.until?.then(() => phase.interrupt());\n",
-        to: "",
+        file: "packages/replica/src/proposer/claims.ts",
+        from: "queue.onArrival = release;",
+        to: "queue.onArrival = () => {};",
+      },
+      {
+        file: "packages/replica/src/proposer/claims.ts",
+        from: "queue.onArrival === release",
+        to: "queue.onArrival !== undefined",
       },
     ],
     killer: byTest(

@@ -69,8 +69,8 @@ export const transactionRecords: readonly Mutant[] = [
     breaks: "garbage collection spreads the tombstone of an unfinished transaction",
     rewrites: [
       {
-        file: "packages/replica/src/gc/tombstone-round.ts",
-        from: "if (unfinished !== undefined) return contested;",
+        file: "packages/replica/src/proposer/rewrite.ts",
+        from: 'if (unfinished !== undefined) return { kind: "unfinished" };',
         to: "",
       },
     ],

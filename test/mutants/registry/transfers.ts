@@ -124,7 +124,7 @@ const fullDisks = mutantsOf("R55", [
   [
     "round-fills-reserve",
     "a catch-up sends its accepts to a full disk",
-    `${replica}/proposer/multi-key-rounds.ts`,
+    `${replica}/proposer/rewrite.ts`,
     "{ ...quorumContext, ...recipients }",
     "quorumContext",
     bySimulator("transfers"),

@@ -1,17 +1,16 @@
 import type { Member } from "@quorate/membership";
 import { Timer, keyWeight } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
-import {
-  type SettledTombstone,
-  type TombstoneOutcome,
-  type TombstoneRoundOptions,
-  settleTombstones,
-} from "./tombstone-round.ts";
+import { isTombstone } from "../encoding/envelope.ts";
+import type { Proposer } from "../proposer/proposer.ts";
+import type { RewriteOutcome, Round } from "../proposer/rewrite.ts";
 import type { Pauses } from "../list-snapshots/pauses.ts";
 import type { Tombstone, Tombstones } from "./tombstones.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
-export interface TombstoneCollectorOptions extends TombstoneRoundOptions, Pick<Dependencies, "clock" | "onFatal"> {
+export interface TombstoneCollectorOptions
+  extends Pick<Dependencies, "clock" | "currentConfiguration" | "phases" | "onFatal"> {
+  readonly proposer: Pick<Proposer, "rewrite">;
   readonly tombstones: Tombstones;
   readonly pauses: Pick<Pauses, "admit">;
   readonly settleMs: number;
@@ -30,7 +29,7 @@ const probeMsMin = 250;
 const probeMsMax = 5_000;
 
 /** A tombstone that all members have, and that is removed once `settleMs` has passed. */
-interface PendingRemoval extends SettledTombstone {
+interface PendingRemoval extends Round {
   readonly tombstone: Tombstone;
   readonly removeAtMs: number;
 }
@@ -119,7 +118,7 @@ export class TombstoneCollector {
   }
 
   async #settlePage(page: readonly Tombstone[]): Promise<void> {
-    const { currentConfiguration, pauses } = this.#options;
+    const { currentConfiguration, pauses, proposer } = this.#options;
     const keys = page.map(({ key }) => key);
     this.#isSettling = true;
     // Accepting a tombstone again would keep a list waiting like any other write (L6).
@@ -127,7 +126,7 @@ export class TombstoneCollector {
     if (pause !== undefined) await pause;
     const { configuration } = currentConfiguration.context();
     const wasBlocked = this.#blockage !== undefined;
-    const outcomes = await settleTombstones(this.#options, keys);
+    const outcomes = await proposer.rewrite(keys, { needsAllMembers: true, isWanted: isTombstone });
     this.#isSettling = false;
     if (this.#stopped) return;
     // If the configuration changed during the attempt, missing replies do not mean that members are down.
@@ -139,20 +138,21 @@ export class TombstoneCollector {
     this.#startDueWork();
   }
 
-  #handleOutcome(tombstone: Tombstone, outcome: TombstoneOutcome, wasBlocked: boolean): void {
+  #handleOutcome(tombstone: Tombstone, outcome: RewriteOutcome, wasBlocked: boolean): void {
     const { tombstones, clock, settleMs } = this.#options;
     const nowMs = clock.now();
     switch (outcome.kind) {
-      case "settled":
+      case "rewritten":
         if (this.#blockage !== undefined) tombstones.restartWaits(nowMs);
         this.#blockage = undefined;
         // Wait for `settleMs` again, so that in-doubt operations are resolved before the store's minimum promise for
         // absent keys rises above their ballots (R17). Safety does not depend on this wait.
         this.#pendingRemovals.set(tombstone.key, { ...outcome, tombstone, removeAtMs: nowMs + settleMs });
         return;
-      case "no-tombstone":
+      case "skipped":
         tombstones.dismiss(tombstone, nowMs);
         return this.#options.onSkipped(tombstone.key);
+      case "unfinished":
       case "contested":
         tombstones.release(tombstone, nowMs);
         return this.#options.onSkipped(tombstone.key);
@@ -185,7 +185,7 @@ export class TombstoneCollector {
       if (this.#removing >= keysMax || removal.removeAtMs > nowMs) return;
       this.#pendingRemovals.delete(removal.tombstone.key);
       this.#removing++;
-      this.#removeTombstone(removal).catch(this.#options.onFatal);
+      this.#remove(removal, removeAttemptsMax);
     }
   }
 
@@ -193,16 +193,17 @@ export class TombstoneCollector {
    * Asks all members to remove the tombstone (R14, step b). Members that miss the request collect it later by
    * themselves.
    */
-  async #removeTombstone({ tombstone, ballot, quorumContext }: PendingRemoval): Promise<void> {
+  #remove(removal: PendingRemoval, attempts: number): void {
     const { phases, currentConfiguration, tombstones, clock } = this.#options;
-    for (let attempt = 0; attempt < removeAttemptsMax; attempt++) {
-      if (currentConfiguration.context().configuration !== quorumContext.context.configuration) break;
-      const { kind } = await phases.collect(quorumContext, tombstone.key, ballot);
-      if (kind !== "late" || this.#stopped) break;
-    }
-    this.#removing--;
+    const { tombstone, ballot, quorumContext } = removal;
     if (this.#stopped) return;
+    if (attempts > 0 && currentConfiguration.context().configuration === quorumContext.context.configuration) {
+      return phases.collect(quorumContext, tombstone.key, ballot, ({ kind }) =>
+        this.#remove(removal, kind === "late" ? attempts - 1 : 0),
+      );
+    }
     tombstones.release(tombstone, clock.now());
-    this.#startDueRemovals();
+    // The next removals start together, so that they share a phase.
+    if (--this.#removing === 0) clock.defer(() => this.#startDueRemovals());
   }
 }

@@ -221,8 +221,13 @@ export class Phases {
    * Requests that the members remove a tombstone (R14, step b), and waits for all replies. Each store decides
    * independently.
    */
-  collect(quorumContext: QuorumContext, key: string, ballot: Ballot): Promise<InTime<CollectVerdict>> {
-    return this.#phase(quorumContext, { kind: "collect", key, ballot }, this.#rules.collect, noOptions);
+  collect(
+    quorumContext: QuorumContext,
+    key: string,
+    ballot: Ballot,
+    onVerdict: PhaseRequest<CollectVerdict>["onVerdict"],
+  ): void {
+    this.#start(quorumContext, { body: { kind: "collect", key, ballot }, onVerdict }, this.#rules.collect, noOptions);
   }
 
   /**

@@ -54,7 +54,7 @@ function createPhases(request: Exchange["request"]) {
 it("timeouts of garbage collection phases do not lengthen the timeout of client phases", async () => {
   const { clock, ballots, phases } = createPhases(() => () => {});
   for (let time = 0; time < 50; time++) {
-    const collecting = phases.collect(quorumContext, "k", ballots.draw(1));
+    const collecting = new Promise((resolve) => phases.collect(quorumContext, "k", ballots.draw(1), resolve));
     await clock.advance(roundMs);
     expect(await collecting).toEqual({ kind: "late" });
   }

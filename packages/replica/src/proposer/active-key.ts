@@ -25,7 +25,7 @@ export interface ActiveKey extends ForwardingQueue {
   isSlow: boolean;
   /** The tasks that wait for exclusive use of the key, oldest first (R15). */
   claims: WaitingClaim[] | undefined;
-  /** Called when an operation, a claim or a forwarded batch is queued while a round or a `Proposer.runIfIdle` task runs. */
+  /** Called when an operation, a claim or a forwarded batch is queued during a round or a `YieldingClaim`. */
   onArrival: (() => void) | undefined;
 }
 

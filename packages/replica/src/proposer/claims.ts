@@ -7,7 +7,34 @@ export interface Claim {
   /** Whether other operations of this process are waiting for any of the keys. */
   isAwaited(): boolean;
   /** Returns the keys to their queues. It may be called more than once. */
-  release(): void;
+  readonly release: () => void;
+}
+
+/** Exclusive use of a key that ends as soon as other work of this process needs it. */
+export interface YieldingClaim extends Pick<Claim, "release"> {
+  readonly ended: Promise<void>;
+  /** If this is false, no further request may be sent for the key. */
+  isHeld(): boolean;
+}
+
+/** Claims a key that has no queue, and otherwise returns undefined. */
+export function claimIfIdle(
+  queues: ChurnMap<string, ActiveKey>,
+  key: string,
+  resume: (queue: ActiveKey) => void,
+): YieldingClaim | undefined {
+  if (queues.has(key)) return undefined;
+  const [queue, { promise: ended, resolve }] = [createActiveKey(key, [], []), Promise.withResolvers<void>()];
+  const isHeld = (): boolean => queue.onArrival === release;
+  const release = (): void => {
+    if (!isHeld()) return;
+    queue.onArrival = undefined;
+    resolve();
+    resume(queue);
+  };
+  queue.onArrival = release;
+  queues.set(key, queue);
+  return { ended, isHeld, release };
 }
 
 /**
