@@ -27,6 +27,7 @@ import {
   readChangeStatus,
   streamChange,
 } from "@quorate/replica/internal";
+import { addHealthCheck } from "./admin-health.ts";
 import { adminHostOf } from "./admin-host.ts";
 import { errorResponseOf } from "./error-response.ts";
 import { systemClock } from "./system.ts";
@@ -49,7 +50,7 @@ type Handler<Result> = (request: never, call: Call, deadline: number) => Promise
 /** How long a call waits for `authorize`. */
 const authorizeMsMax = 10_000;
 
-/** Serves `quorate.v1.Cluster` and gRPC reflection. `drain` ends the watches before the replica stops. */
+/** Serves `quorate.v1.Cluster`, the gRPC health check and reflection. `drain` ends the watches before the replica stops. */
 export function addAdminService(server: Server, options: AdminOptions): { drain(): void } {
   const host = adminHostOf(options.node, options.replica);
   const watches = new MemberWatches(host, () => host.replica().role() !== undefined);
@@ -76,7 +77,14 @@ export function addAdminService(server: Server, options: AdminOptions): { drain(
     Abort: unary((_, __, deadline) => abortChange(host, deadline)),
   });
   new ReflectionService(packageDefinition, { services: ["quorate.v1.Cluster"] }).addToServer(server);
-  return watches;
+  let isDraining = false;
+  addHealthCheck(server, () => (isDraining ? undefined : options.replica()));
+  return {
+    drain() {
+      isDraining = true;
+      watches.drain();
+    },
+  };
 }
 
 function changeHandler(host: AdminHost, { decode, validate }: ChangeRpc<never>): Handler<void> {

@@ -58,9 +58,10 @@ export interface ServeReplicaOptions {
   /** Allows an `http://` address beyond loopback, where any host that can connect can read and change all data. */
   readonly insecure?: boolean | undefined;
   /**
-   * Also serves `quorate.v1.Cluster`, through which `quorate member` and grpcurl change the members. With `true`, every
-   * caller that can connect may do so: with `tls`, every holder of a certificate from its CA. A function, which requires
-   * `tls`, selects among those; a call fails with NOT_READY if it takes more than 10 s. Default: false.
+   * Also serves the gRPC health check, and `quorate.v1.Cluster`, through which `quorate member` and grpcurl change the
+   * members. With `true`, every caller that can connect may do so: with `tls`, every holder of a certificate from its CA.
+   * A function, which requires `tls`, selects among those; a call fails with NOT_READY if it takes more than 10 s.
+   * Default: false.
    */
   readonly admin?: boolean | ((certificate: X509Certificate) => boolean | Promise<boolean>) | undefined;
   /** Overrides for `defaultReplicaLimits`. All members must use the same size limits. */

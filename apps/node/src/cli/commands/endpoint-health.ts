@@ -54,7 +54,10 @@ async function checkEndpoint(session: Session, endpoint: string, warnings: Set<s
   const startedAt = shell.now();
   let causedBy: readonly string[] = [];
   const check = restrictToPermittedUrls(endpoints, discovery, async () => {
-    const { health = { problems: [] } } = await client.status(endpoint, { checkHealth: true });
+    const { health = { problems: [] } } = await client.status(endpoint, { checkHealth: true }).catch((error: unknown) => {
+      if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
+      return checkReplica(client, endpoint);
+    });
     for (const { unhealthy, message, advice } of health.problems) if (!unhealthy) warnings.add(`${message}; ${advice}`);
     if (!health.notReady) causedBy = health.problems.flatMap((each) => (each.unhealthy ? each.member : []));
     return describeFailure(health);
@@ -70,6 +73,13 @@ async function checkEndpoint(session: Session, endpoint: string, warnings: Set<s
     error,
     ...(causedBy.length > 0 && { causedBy }),
   };
+}
+
+/** A program on `serveReplica` has no status RPC. Its gRPC health check gives no cause. */
+async function checkReplica(client: Client, endpoint: string): Promise<{ readonly health: HealthReport }> {
+  const message = "the replica is not a member, has no quorum, is catching up or is stopping";
+  const isServing = (await client.health(endpoint)) === "serving";
+  return { health: { problems: [], ...(!isServing && { notReady: { reason: "NOT_READY", message } }) } };
 }
 
 function describeFailure({ notReady, problems }: HealthReport): string {
