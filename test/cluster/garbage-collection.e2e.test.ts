@@ -32,7 +32,7 @@ describe("garbage collection of deleted keys", () => {
         return found.collection.blockedBy.join() === "n3" ? found : undefined;
       });
       expect(blocked.collection).toEqual({ waiting: 1, blockedBy: ["n3"], collected: 0 });
-      const table = await quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "table"]);
+      const table = await quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "table", "--verbose"]);
       expect(table.stdout).toMatch(/DELETED +\| BLOCKED BY/);
       const metrics = await (await fetch(new URL("/metrics", cluster.node("n1").info.httpUrl))).text();
       expect(metrics).toContain('quorate_gc_blocked{peer="n3"} 1');

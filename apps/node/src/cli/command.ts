@@ -1,6 +1,6 @@
 import type { Client, ConnectOptions, TlsOptions } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
-import { Command, InvalidArgumentError, Option } from "commander";
+import { Command, Help, InvalidArgumentError, Option } from "commander";
 import { parseDurationArgument, parseEndpointsArgument, type WriteOut, parseWriteOutArgument } from "./arguments.ts";
 import { InvalidInput, reportFailure } from "./failure.ts";
 import type { Shell } from "./shell.ts";
@@ -59,7 +59,7 @@ const DEFAULT_TLS_ENDPOINT = "https://127.0.0.1:4270";
 /** Creates a command with the common options, and with examples at the end of its help. */
 export function defineCommand(name: string, description: string, examples: readonly string[]): Command {
   const command = new Command(name).description(description);
-  command.enablePositionalOptions();
+  command.enablePositionalOptions().configureHelp({ formatHelp });
   command.option(
     "--endpoints <urls>",
     `comma-separated node URLs (env QUORATE_ENDPOINTS, default ${DEFAULT_ENDPOINT})`,
@@ -90,6 +90,18 @@ export function defineCommand(name: string, description: string, examples: reado
   for (const option of tokenOptions()) command.addOption(option);
   const lines = examples.map((example) => `  $ quorate ${example}`);
   return command.addHelpText("after", `\nExamples:\n${lines.join("\n")}`);
+}
+
+/** Only the help of the program lists the common options. Completion and suggestions still see them everywhere. */
+function formatHelp(command: Command, help: Help): string {
+  const { parent } = command;
+  if (parent === null) return Help.prototype.formatHelp.call(help, command, help);
+  let program = parent;
+  while (program.parent !== null) program = program.parent;
+  const common = new Set(help.visibleOptions(program).map(({ flags }) => flags));
+  const own = help.visibleOptions(command).filter(({ flags }) => !common.has(flags));
+  const text = Help.prototype.formatHelp.call(help, command, Object.assign(help, { visibleOptions: () => own }));
+  return `${text}\nSee \`quorate --help\` for the global flags, such as --endpoints and -w.\n`;
 }
 
 /** Resolves the common options. A flag after the command name overrides the same flag before it. */

@@ -63,6 +63,10 @@ describe("usage errors", () => {
     [["reconfig", "--members", "n1"], {}, 'got "n1"'],
     [["reconfig", "--members", "n1=http://a:1", "abort"], {}, "cannot be used with `reconfig abort`"],
     [["cert", "n1=10.0.0.1:4270"], {}, 'got "10.0.0.1:4270"'],
+    [["snapshot", "save", "file"], {}, "use `quorate backup save`"],
+    [["get", "k", "--rev", "3"], {}, "`quorate backup get`"],
+    [["watch", "k", "--rev=3", "-w", "json"], {}, '"next":"a key keeps only its current revision'],
+    [["get", "k", "--endpoint", "a:1"], {}, "Did you mean --endpoints?"],
     [["member"], {}, "Usage: quorate member"],
     [[], {}, "Usage: quorate"],
     [["start", "--endpoints", "http://a:1"], {}, "unknown option '--endpoints'"],
@@ -95,6 +99,19 @@ describe("the CLI help", () => {
     const { code, stdout, stderr } = await runCli([...command.filter((word) => word !== undefined), "--help"]);
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toContain("Examples:\n  $ quorate ");
+  });
+
+  it("of put fits in 30 lines of 80 columns", async () => {
+    const lines = (await runCli(["put", "--help"])).stdout.trimEnd().split("\n");
+    expect(lines.length).toBeLessThanOrEqual(30);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  });
+
+  it.each(["put", "completion", "member add"])("of %s leaves the global flags to the program's help", async (name) => {
+    const { stdout } = await runCli([...name.split(" "), "--help"]);
+    expect(stdout).not.toMatch(/--cacert|--token|--timeout/);
+    expect(stdout).toContain("See `quorate --help` for the global flags");
+    expect((await runCli(["--help"])).stdout).toMatch(/--timeout.*--cacert.*--token/s);
   });
 
   it("names the exit codes", async () => {

@@ -20,6 +20,18 @@ Exit codes:
   7   timed out; nothing was changed
   64  usage error`;
 
+/** What to use instead of a command or flag of etcdctl, by the usage error that it causes. */
+const etcdctlCounterparts: readonly (readonly [RegExp, string])[] = [
+  [
+    /unknown command 'snapshot'/,
+    "use `quorate backup save`, `quorate backup inspect` or `quorate start --form --restore`",
+  ],
+  [
+    /unknown option '--rev[=']/,
+    "a key keeps only its current revision, which `get -w json` prints and --if-revision compares; a watch starts with the current values, and `quorate backup get` reads an earlier one from a backup",
+  ],
+];
+
 /** Runs one command and resolves with its exit code. User errors never cause a rejection. */
 export async function runProgram(context: ProcessContext, start: Command): Promise<ExitCode> {
   const shell = createShell(context);
@@ -65,14 +77,14 @@ function redirectOutput(command: Command, shell: Shell, onUsage: (text: string) 
 
 function reportUsageError(shell: Shell, error: CommanderError, text: string): ExitCode {
   if (error.exitCode === 0) return ExitCode.ok;
+  const [, counterpart] = etcdctlCounterparts.find(([pattern]) => pattern.test(error.message)) ?? [];
   if (wantsJson(shell.argv)) {
     const message = error.message.replace(/^error: /, "");
-    writeJson(shell.stderr, {
-      error: { exitCode: ExitCode.usage, reason: "USAGE", outcome: "not-applied", message, next: "see --help" },
-    });
+    const next = counterpart ?? "see --help";
+    writeJson(shell.stderr, { error: { exitCode: ExitCode.usage, reason: "USAGE", outcome: "not-applied", message, next } });
   } else {
-    const hint = error.code === "commander.help" ? "" : "run `quorate --help` or `quorate COMMAND --help` for usage\n";
-    shell.stderr.write(`${text}${hint}`);
+    const hint = counterpart ?? "run `quorate --help` or `quorate COMMAND --help` for usage";
+    shell.stderr.write(error.code === "commander.help" ? text : `${text}${hint}\n`);
   }
   return ExitCode.usage;
 }

@@ -13,6 +13,9 @@ const adviceByLane: Readonly<Record<string, string>> = {
   sending: "fix the clients that do not read their responses, or give the node more memory",
 };
 
+/** The checks that only list the parts of a node's memory, and never find a problem. */
+export const detailChecks: ReadonlySet<string> = new Set(["memory plan", "lanes"]);
+
 /** Shows a node's memory plan and lanes. Refusals are how a node stays healthy under overload, so they are only noted. */
 export function diagnoseAdmission({ member, memoryPlan, lanes = [] }: Examined): readonly Finding[] {
   if (memoryPlan === undefined) return [];

@@ -22,13 +22,12 @@ export interface CommandCompletions {
 
 /** A script for bash 3.2 and later. */
 export function generateBashScript(commands: readonly CommandCompletions[]): string {
-  const values = distinctFlags(commands).map(({ names, values }) => {
-    if (values === "none" || values === "any") return [];
+  const values = groupFlagsByValues(commands).map(({ patterns, values }) => {
     const found =
       values === "files"
         ? "_quorate_files"
         : `COMPREPLY=($(compgen ${values === "folders" ? "-d" : `-W ${shellQuote(values.join(" "))}`} -- "$current"))`;
-    return [`    ${names.join("|")}) ${found}; return ;;`];
+    return `    ${patterns}) ${found}; return ;;`;
   });
   const cases = commands.map(({ path, words, flags, takesFiles }) => {
     const [subcommands, options] = [words.map(({ word }) => word), flags.flatMap(({ names }) => names)];
@@ -54,10 +53,10 @@ _quorate() {
     esac
   done
   if [[ $current == = ]]; then current=''; fi
-  case "$flag" in
-${values.flat().join("\n")}
-    ?*) return ;;
+  case "$path $flag" in
+${values.join("\n")}
   esac
+  if [[ -n $flag ]]; then return; fi
   case "$path" in
 ${cases.join("\n")}
   esac
@@ -71,15 +70,14 @@ complete -F _quorate quorate
 
 /** A script for zsh, to be sourced or placed in a directory in `fpath`. */
 export function generateZshScript(commands: readonly CommandCompletions[]): string {
-  const values = distinctFlags(commands).flatMap(({ names, values }) => {
-    if (values === "none" || values === "any") return [];
+  const values = groupFlagsByValues(commands).map(({ patterns, values }) => {
     const found =
       values === "files"
         ? "_files"
         : values === "folders"
           ? "_files -/"
           : `compadd -- ${values.map(shellQuote).join(" ")}`;
-    return [`    (${names.join("|")}) ${found}; return ;;`];
+    return `    (${patterns}) ${found}; return ;;`;
   });
   const formatEntry = (word: string, about: string): string => shellQuote(`${word}:${about.replaceAll(":", "\\:")}`);
   const cases = commands.map(({ path, words, flags, takesFiles }) => {
@@ -103,10 +101,10 @@ _quorate() {
     esac
   done
   if [[ -z $flag && $PREFIX == --*=* ]]; then flag="\${PREFIX%%=*}"; compset -P '*='; fi
-  case "$flag" in
+  case "$at $flag" in
 ${values.join("\n")}
-    (?*) return 1 ;;
   esac
+  if [[ -n $flag ]]; then return 1; fi
   case "$at" in
 ${cases.join("\n")}
   esac
@@ -163,22 +161,26 @@ function formatFishValues(values: FlagValues): string {
 
 /** The names of the flags that take a value. */
 function valuedFlags(commands: readonly CommandCompletions[]): readonly string[] {
-  return distinctFlags(commands).flatMap(({ names, values }) => (values === "none" ? [] : names));
+  const valued = commands.flatMap(({ flags }) => flags).filter(({ values }) => values !== "none");
+  return [...new Set(valued.flatMap(({ names }) => names))];
 }
 
 function quotedPaths(commands: readonly CommandCompletions[]): readonly string[] {
   return commands.flatMap(({ path }) => (path === "" ? [] : shellQuote(path)));
 }
 
-/** Merges flags by name. A flag that takes a file in one command and a directory in another completes both. */
-function distinctFlags(commands: readonly CommandCompletions[]): readonly Flag[] {
-  const found = new Map<string, Flag>();
-  for (const flag of commands.flatMap(({ flags }) => flags)) {
-    const name = flag.names.at(-1) ?? "";
-    const isEither = found.get(name)?.values === "files" && flag.values === "folders";
-    found.set(name, isEither ? { ...flag, values: "files" } : flag);
-  }
-  return [...found.values()];
+/** Returns a `case` pattern for each kind of value. It includes the path, because commands can give a flag different values. */
+function groupFlagsByValues(commands: readonly CommandCompletions[]) {
+  const uses = commands.flatMap(({ path, flags }) =>
+    flags.flatMap(({ names, values }) =>
+      values === "none" || values === "any" ? [] : names.map((name) => ({ words: `${path} ${name}`, values })),
+    ),
+  );
+  const groups = Map.groupBy(uses, ({ values }) => String(values));
+  return Array.from(groups.values(), (same) => ({
+    patterns: same.map(({ words }) => shellQuote(words)).join("|"),
+    values: same[0]?.values ?? [],
+  }));
 }
 
 /** Quotes a word in a way that all three shells accept. */

@@ -32,6 +32,15 @@ describe("quorate completion", () => {
     expect(await bashCompletions("get", "-w", "")).toEqual(["simple", "json", "table"]);
   });
 
+  it("completes the values that a flag has in this command", async () => {
+    expect(await bashCompletions("doctor", "--role", "")).toEqual(["voter", "standby", "witness"]);
+    expect(await bashCompletions("member", "add", "--role", "")).toEqual(["voter", "witness"]);
+    expect(await bashCompletions("user", "add", "--role", "")).toEqual([""]);
+    expect(await bashCompletions("import", "--if-exists", "")).toEqual(["fail", "skip", "overwrite"]);
+    expect(await bashCompletions("import", "--format", "")).toEqual(["jsonl", "etcd", "consul"]);
+    expect(await bashCompletions("-w", "")).toEqual(["simple", "json", "table"]);
+  });
+
   it("does not mistake a flag value for a command, and offers nothing for a free-form value", async () => {
     expect(await bashCompletions("--endpoints", "member", "endp")).toEqual(["endpoint"]);
     expect(await bashCompletions("member", "--timeout", "")).toEqual([""]);

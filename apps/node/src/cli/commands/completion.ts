@@ -1,5 +1,6 @@
 import { type Command, Argument, type Option } from "commander";
 import { logFormats, logLevels } from "../../base/log-options.ts";
+import type { StartRole } from "../../start/settings/bootstrap-mode.ts";
 import type { Shell } from "../shell.ts";
 import { defineCommand } from "../command.ts";
 import {
@@ -14,12 +15,13 @@ import {
 const scripts = { bash: generateBashScript, zsh: generateZshScript, fish: generateFishScript } as const;
 const shells = Object.keys(scripts) as (keyof typeof scripts)[];
 
-/** The values of flags that accept a fixed set. */
+/** The values of the flags that accept a fixed set, but validate it without commander. */
 const flagChoices: Readonly<Record<string, readonly string[]>> = {
-  "--write-out": ["simple", "json", "table"],
-  "--order": ["ascend", "descend"],
-  "--log-level": logLevels,
-  "--log-format": logFormats,
+  "-w, --write-out <format>": ["simple", "json", "table"],
+  "--order <order>": ["ascend", "descend"],
+  "--role <role>": ["voter", "standby", "witness"] satisfies readonly StartRole[],
+  "--log-level <level>": logLevels,
+  "--log-format <format>": logFormats,
 };
 
 /** `quorate completion bash|zsh|fish`: prints a completion script for the command tree `program`. */
@@ -58,9 +60,9 @@ function toCompletionFlag(option: Option): Flag {
   return { names, about: option.description, values: flagValuesOf(option) };
 }
 
-function flagValuesOf({ long, flags, required, optional }: Option): FlagValues {
+function flagValuesOf({ argChoices, flags, required, optional }: Option): FlagValues {
   if (!required && !optional) return "none";
-  const chosen = flagChoices[long ?? ""];
+  const chosen = argChoices ?? flagChoices[flags];
   if (chosen !== undefined) return chosen;
   const [, name = ""] = /[<[](.*)[>\]]/.exec(flags) ?? [];
   return isFolder(name) ? "folders" : isFile(name) ? "files" : "any";

@@ -57,6 +57,20 @@ describe("quorate doctor", () => {
     expect(stdout).toMatch(/\nno action required\n$/);
   });
 
+  it.each([
+    [[], false],
+    [["-w", "table"], false],
+    [["--verbose"], true],
+    [["-w", "json"], true],
+  ])("with %j shows the memory plan and the lanes: %s, but always a lane that refuses", async (flags, isShown) => {
+    const memoryPlan = { parts: { keys: 1 }, requestValuesBytes: 1, txnValuesBytes: 1 };
+    const lanes = [{ name: "keys", bytes: 0, bytesMax: 1, waiting: 0, waitedMs: 0, refused: 1, refusedRecently: true }];
+    const examine = () => ({ ...fakeExamine(), memoryPlan, lanes });
+    const { stdout } = await runCli(["doctor", "--endpoints", "http://n1:1", ...flags], { answers: { ...answers, examine } });
+    expect([stdout.includes("memory plan"), stdout.includes("lanes")]).toEqual([isShown, isShown]);
+    expect(stdout).toContain("has refused requests in the last minute: lane keys");
+  });
+
   it("exits with 5 and reports the finding in JSON if action is required", async () => {
     const sick = { ...answers, health: "not serving" };
     const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1", "-w", "json"], { answers: sick });

@@ -22,8 +22,15 @@ const status = {
 };
 
 describe("endpoint status", () => {
-  it("shows the role, zone and failures tolerated in a table", async () => {
+  it("shows only the main columns in a table", async () => {
     const { stdout } = await runCli(["endpoint", "status", "-w", "table"], { answers: { status } });
+    const [, headings, , cells] = stdout.split("\n").map((line) => line.replaceAll(/ *\| */g, "|"));
+    expect(headings).toBe("|ENDPOINT|NAME|VERSION|STAGE|BEHIND|LEVEL|ROLE|FAILURES TOLERATED|");
+    expect(cells).toBe("|http://127.0.0.1:4270|n1|1|member|-|4|witness|0|");
+  });
+
+  it("shows the role, zone and failures tolerated in a verbose table", async () => {
+    const { stdout } = await runCli(["endpoint", "status", "-w", "table", "--verbose"], { answers: { status } });
     expect(stdout).toMatch(/\| ROLE +\| ZONE \| FAILURES TOLERATED \|\n.*\n.*\| witness \| east \| 0 +\|\n/);
   });
 

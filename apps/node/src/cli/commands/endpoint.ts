@@ -34,6 +34,9 @@ const ROLE_COLUMNS: Columns = {
   "FAILURES TOLERATED": ({ failuresTolerated }) => failuresTolerated ?? "-",
 };
 
+/** The columns of a table without --verbose. */
+const BRIEF_COLUMNS = ["ENDPOINT", "NAME", "VERSION", "STAGE", "BEHIND", "LEVEL", "ROLE", "FAILURES TOLERATED"];
+
 /** `quorate endpoint health|status`: queries each endpoint individually. */
 export function endpointCommand(shell: Shell): Command {
   const command = defineCommand("endpoint", "show the health or status of each endpoint", [
@@ -47,14 +50,16 @@ function statusCommand(shell: Shell): Command {
   const command = defineCommand("status", "show each endpoint's status, including the members that it sees lagging", [
     "endpoint status",
     "endpoint status --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w table",
-  ]);
+  ]).option("--verbose", "show every column in a table");
   return setReadAction(command, shell, async (session) => {
     const responses = await Promise.all(session.endpoints.map((endpoint) => fetchEndpointStatus(session, endpoint)));
     const found = responses.filter((response) => response !== undefined);
     const isTable = session.writeOut === undefined ? shell.stdout.isTTY === true : session.writeOut === "table";
-    const columns = { ...STATUS_COLUMNS, ...(isTable && ROLE_COLUMNS) };
-    const rows = found.map((status) => Object.values(columns).map((cellOf) => String(cellOf(status))));
-    writeRows(shell.stdout, session.writeOut, { columns: Object.keys(columns), rows }, found);
+    const isBrief = isTable && command.opts()["verbose"] !== true;
+    const all = Object.entries({ ...STATUS_COLUMNS, ...(isTable && ROLE_COLUMNS) });
+    const shown = isBrief ? all.filter(([heading]) => BRIEF_COLUMNS.includes(heading)) : all;
+    const rows = found.map((status) => shown.map(([, cellOf]) => String(cellOf(status))));
+    writeRows(shell.stdout, session.writeOut, { columns: shown.map(([heading]) => heading), rows }, found);
   });
 }
 

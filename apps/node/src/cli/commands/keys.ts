@@ -75,16 +75,13 @@ export function getCommand(shell: Shell): Command {
 export function putCommand(shell: Shell): Command {
   const command = defineCommand(
     "put",
-    "write a key and print OK with the new revision (only OK with --idempotency-key)",
+    "write a key and print its revision; a failed condition exits with code 4",
     [
       "put config/limit 10",
-      "put motd - < motd.txt             # reads the value from standard input",
-      "put config/limit 11 --if-revision REVISION   # only if the key is unchanged",
-      "put leader n1 --if-absent         # only if the key does not exist",
-      "put session/7 here --ttl 30s      # expires 30s after this write",
-      "put leader n1 --if-absent --ttl 30s   # conditions and expiry can be combined",
-      "put offset -- -5                  # a value that starts with a dash",
-      'put --stdin -- "$key" < motd.txt  # any key, with the value from standard input',
+      "put motd - < motd.txt                 # from standard input",
+      "put config/limit 11 --if-revision REVISION",
+      "put leader n1 --if-absent --ttl 30s   # expires after 30s",
+      "put offset -- -5                      # a value with a leading dash",
     ],
   );
   command
@@ -94,10 +91,10 @@ export function putCommand(shell: Shell): Command {
     .addOption(
       new Option(
         "--if-revision <revision>",
-        "write only if the key has this revision; otherwise exit with code 4",
+        "write only if the key has this revision",
       ).conflicts("ifAbsent"),
     )
-    .option("--if-absent", "write only if the key does not exist; otherwise exit with code 4");
+    .option("--if-absent", "write only if the key does not exist");
   return addWriteOptions(command).action((key: string, value: string | undefined, flags: PutFlags) =>
     putKey(command, shell, key, value, flags),
   );
@@ -191,11 +188,11 @@ async function putKey(
 function addWriteOptions(command: Command): Command {
   const ttl = new Option(
     "--ttl <duration>",
-    "delete the key after this TTL, between 1s and 24h, or never if it is none; by default --if-revision and cas keep the key's TTL or lease, and other puts remove it",
+    "delete the key after 1s to 24h, or never if it is none; by default --if-revision and cas keep the key's TTL or lease, and other puts remove it",
   );
   return command
     .addOption(ttl.argParser(parseTtlArgument).conflicts("lease"))
-    .option("--lease <id>", "attach the key to this lease; the key is deleted when the lease expires or is revoked")
+    .option("--lease <id>", "delete the key when this lease expires or is revoked")
     .addOption(idempotencyOption());
 }
 

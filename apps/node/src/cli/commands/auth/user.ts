@@ -31,7 +31,7 @@ function addCommand(shell: Shell): Command {
   );
   return command
     .argument("<name>", "the user name")
-    .option("--role <role>", "grant this role; repeatable", collectRepeated, [])
+    .option("--role <name>", "grant this role; repeatable", collectRepeated, [])
     .option("--out <file>", "also create a token, and save it in this new file")
     .action(async (name: string, { role: roles, out }: { readonly role: readonly string[]; readonly out?: string }) => {
       await runWithClient(command, shell, WRITE, `user ${name}`, async ({ client, writeOut }) => {
