@@ -38,7 +38,7 @@ export const effectLimits: readonly Mutant[] = [
     name: "oldest-key-served-first",
     rule: "R36",
     breaks: "the backlog of one key is served before the newer effects of other keys",
-    rewrites: [{ file: `${folder}/ready-queues.ts`, from: "lane.servedAtMs = now;", to: "" }],
+    rewrites: [{ file: `${folder}/ready-queues.ts`, from: "subqueue.servedAtMs = now;", to: "" }],
     killer: byTest(workerTests, "does not delay another key"),
   },
   {
@@ -60,12 +60,12 @@ export const effectLimits: readonly Mutant[] = [
   {
     name: "effect-lost-during-read",
     rule: "R48",
-    breaks: "an effect that starts during a read of its lane is never offered",
-    rewrites: [{ file: `${folder}/lane.ts`, from: "earlierOf(this.#missedAfter, last)", to: "last" }],
+    breaks: "an effect that starts during a read of its subqueue is never offered",
+    rewrites: [{ file: `${folder}/subqueue.ts`, from: "earlierOf(this.#missedAfter, last)", to: "last" }],
     killer: byTest(`${folder}/backlog.test.ts`, "started during a read"),
   },
   {
-    name: "lanes-do-not-rotate",
+    name: "subqueues-do-not-rotate",
     rule: "R48",
     breaks: "exhausted limiters fill the memory, and other keys wait for them",
     rewrites: [{ file: `${folder}/ready-queues.ts`, from: "this.#awaitsTurn(oldest)", to: "true" }],

@@ -33,7 +33,7 @@ interface ForwardedProposal extends Proposal {
 }
 
 /** The commands of one priority that wait for a log entry: this gateway's, and batches that others have forwarded. */
-export class Lane<Result> {
+export class ProposalQueue<Result> {
   failedCommands = 0;
   readonly #idPrefix: string;
   readonly #timeoutMs: number;
@@ -192,14 +192,14 @@ export class Lane<Result> {
 
 /** Urgent and ordinary commands have separate queues, limits and batches, so a backlog of one never delays the other. */
 export class Proposals<Result> {
-  readonly urgent: Lane<Result>;
-  readonly ordinary: Lane<Result>;
-  readonly #lanes: readonly Lane<Result>[];
+  readonly urgent: ProposalQueue<Result>;
+  readonly ordinary: ProposalQueue<Result>;
+  readonly #queues: readonly ProposalQueue<Result>[];
 
   constructor(gatewayId: string, timeoutMs: number, entryBytes: number, queuedBytes?: number) {
-    this.urgent = new Lane(`${gatewayId}u`, timeoutMs, entryBytes, queuedBytes);
-    this.ordinary = new Lane(gatewayId, timeoutMs, entryBytes, queuedBytes);
-    this.#lanes = [this.urgent, this.ordinary];
+    this.urgent = new ProposalQueue(`${gatewayId}u`, timeoutMs, entryBytes, queuedBytes);
+    this.ordinary = new ProposalQueue(gatewayId, timeoutMs, entryBytes, queuedBytes);
+    this.#queues = [this.urgent, this.ordinary];
   }
 
   get queuedCommands(): number {
@@ -207,22 +207,22 @@ export class Proposals<Result> {
   }
 
   isOwn(batchId: string): boolean {
-    return this.#lanes.some((lane) => lane.isOwn(batchId));
+    return this.#queues.some((queue) => queue.isOwn(batchId));
   }
 
   hasForwarded(batchId: string): boolean {
-    return this.#lanes.some((lane) => lane.hasForwarded(batchId));
+    return this.#queues.some((queue) => queue.hasForwarded(batchId));
   }
 
   complete(batchId: string, results: readonly Result[]): void {
-    for (const lane of this.#lanes) lane.complete(batchId, results);
+    for (const queue of this.#queues) queue.complete(batchId, results);
   }
 
   dropInDoubt(): void {
-    for (const lane of this.#lanes) lane.dropInDoubt();
+    for (const queue of this.#queues) queue.dropInDoubt();
   }
 
   failAll(error: unknown): void {
-    for (const lane of this.#lanes) lane.failAll(error);
+    for (const queue of this.#queues) queue.failAll(error);
   }
 }

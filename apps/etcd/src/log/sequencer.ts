@@ -5,7 +5,7 @@ import type { Follower } from "./follower.ts";
 import { type Batch, type Peer, entryCodec, totalBytes } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
 import { type PeerClient, pollMs } from "./peer-client.ts";
-import type { Lane, Proposal, Proposals } from "./proposals.ts";
+import type { ProposalQueue, Proposal, Proposals } from "./proposals.ts";
 import type { Reader } from "./reader.ts";
 import type { Storage } from "./storage.ts";
 import { RoundTime, timers } from "./timing.ts";
@@ -36,12 +36,12 @@ interface SequencerParts<Result> {
 /**
  * Gets proposals into the log. A gateway forwards them to the one that wrote last, and writes them itself if that one
  * fails or is far from a majority. The choice affects only speed: any gateway may try to write the next position at any
- * time. The two lanes forward independently, and take turns to write.
+ * time. The two queues forward independently, and take turns to write.
  */
 export class Sequencer<Result> {
   readonly #parts: SequencerParts<Result>;
   readonly #roundTime = new RoundTime();
-  readonly #running = new Set<Lane<Result>>();
+  readonly #running = new Set<ProposalQueue<Result>>();
   readonly #writing = new Semaphore(1);
   /** The position at which the writer last returned a proposal without writing it. */
   #declinedAt = -1;
@@ -56,9 +56,9 @@ export class Sequencer<Result> {
   }
 
   submit(command: Uint8Array): Promise<Result> {
-    const lane = this.#laneOf([command]);
-    const result = lane.submit(command);
-    void this.#run(lane);
+    const queue = this.#queueOf([command]);
+    const result = queue.submit(command);
+    void this.#run(queue);
     return result;
   }
 
@@ -75,46 +75,46 @@ export class Sequencer<Result> {
     if (entries === undefined) return true;
     if (entries.some(({ batchIds }) => batchIds.includes(batch.id))) return false;
     if (!this.isWriter) return true;
-    const lane = this.#laneOf(batch.commands);
-    const isDeclined = lane.addForwarded(batch);
-    void this.#run(lane);
+    const queue = this.#queueOf(batch.commands);
+    const isDeclined = queue.addForwarded(batch);
+    void this.#run(queue);
     return await isDeclined;
   }
 
-  #laneOf(commands: readonly Uint8Array[]): Lane<Result> {
+  #queueOf(commands: readonly Uint8Array[]): ProposalQueue<Result> {
     const { isUrgent, proposals } = this.#parts;
     return commands.every((command) => isUrgent?.(command) === true) ? proposals.urgent : proposals.ordinary;
   }
 
-  async #run(lane: Lane<Result>): Promise<void> {
-    if (this.#running.has(lane)) return;
-    this.#running.add(lane);
-    for (let failures = 0; !lane.isEmpty;) {
+  async #run(queue: ProposalQueue<Result>): Promise<void> {
+    if (this.#running.has(queue)) return;
+    this.#running.add(queue);
+    for (let failures = 0; !queue.isEmpty;) {
       // Requests that have already arrived join the batch.
       await new Promise((resolve) => setImmediate(resolve));
       try {
-        await this.#step(lane);
+        await this.#step(queue);
         failures = 0;
       } catch (error) {
         if (isTransient(error)) {
-          lane.dropForwarded();
+          queue.dropForwarded();
           await sleep(timers, withJitter(backoffMs(retryMs, failures++, pollMs), 0.5, Math.random()));
-        } else lane.failAll(error);
+        } else queue.failAll(error);
       }
     }
-    this.#running.delete(lane);
+    this.#running.delete(queue);
     if (this.#running.size === 0) this.#parts.turns.reset();
   }
 
-  async #step(lane: Lane<Result>): Promise<void> {
+  async #step(queue: ProposalQueue<Result>): Promise<void> {
     const { proposals, checkpointer, turns } = this.#parts;
-    if (!this.isWriter) lane.dropForwarded();
-    if (lane.isEmpty) return;
+    if (!this.isWriter) queue.dropForwarded();
+    if (queue.isEmpty) return;
     const writer = this.#remoteWriter;
-    if (writer !== undefined) return await this.#forward(writer, lane.own() as Proposal);
-    const mustWait = lane === proposals.urgent ? !checkpointer.hasRoom : checkpointer.isBehind;
+    if (writer !== undefined) return await this.#forward(writer, queue.own() as Proposal);
+    const mustWait = queue === proposals.urgent ? !checkpointer.hasRoom : checkpointer.isBehind;
     if (mustWait) turns.withdraw();
-    await (mustWait ? checkpointer.step() : this.#writing.run(() => this.#takeTurn(lane)));
+    await (mustWait ? checkpointer.step() : this.#writing.run(() => this.#takeTurn(queue)));
   }
 
   /** The gateway to forward to, if any. */
@@ -125,16 +125,16 @@ export class Sequencer<Result> {
     return peers.isReachable(writer) && !writerDistance.isDistant(writer) ? writer : undefined;
   }
 
-  async #takeTurn(lane: Lane<Result>): Promise<void> {
+  async #takeTurn(queue: ProposalQueue<Result>): Promise<void> {
     const { proposals, checkpointer, storage, turns, timeoutMs } = this.#parts;
-    // The turn of the other lane, or of another gateway, may have changed any of these.
-    const mayWrite = (): boolean => !lane.isEmpty && this.#remoteWriter === undefined && checkpointer.hasRoom;
+    // The turn of the other queue, or of another gateway, may have changed any of these.
+    const mayWrite = (): boolean => !queue.isEmpty && this.#remoteWriter === undefined && checkpointer.hasRoom;
     if (mayWrite()) await turns.giveWay(this.isWriter, this.#roundTime.boundMs(retryMs, timeoutMs / 3));
     if (!mayWrite()) return;
     const ordinary = checkpointer.isBehind ? [] : proposals.ordinary.nextEntry();
     // Urgent batches always come first, so that a renewal precedes an expiry. Only small batches may join their turn.
     const isShared = totalBytes(ordinary.flatMap(({ commands }) => commands)) <= storage.sizes.chunkBytes;
-    const batches = [...proposals.urgent.nextEntry(), ...(isShared || lane === proposals.ordinary ? ordinary : [])];
+    const batches = [...proposals.urgent.nextEntry(), ...(isShared || queue === proposals.ordinary ? ordinary : [])];
     if (batches.length > 0) await this.#write(batches);
   }
 
@@ -146,7 +146,7 @@ export class Sequencer<Result> {
     const isBulk = checkpointer.isBehind || totalBytes(proposal.commands) > storage.sizes.chunkBytes;
     const response = await follower.forward(writer, {
       batch: proposal,
-      mayQueue: isBulk && this.#laneOf(proposal.commands) === proposals.ordinary,
+      mayQueue: isBulk && this.#queueOf(proposal.commands) === proposals.ordinary,
       isPending: () => proposals.isOwn(proposal.id),
     });
     if (response?.isDeclined === true) proposal.attemptsInDoubt--;

@@ -81,7 +81,9 @@ function reportUsageError(shell: Shell, error: CommanderError, text: string): Ex
   if (wantsJson(shell.argv)) {
     const message = error.message.replace(/^error: /, "");
     const next = counterpart ?? "see --help";
-    writeJson(shell.stderr, { error: { exitCode: ExitCode.usage, reason: "USAGE", outcome: "not-applied", message, next } });
+    writeJson(shell.stderr, {
+      error: { exitCode: ExitCode.usage, reason: "USAGE", outcome: "not-applied", message, next },
+    });
   } else {
     const hint = counterpart ?? "run `quorate --help` or `quorate COMMAND --help` for usage";
     shell.stderr.write(error.code === "commander.help" ? text : `${text}${hint}\n`);

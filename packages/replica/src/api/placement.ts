@@ -79,20 +79,8 @@ export const placementTuning = {
   transactionPhases: 8,
   /** The share of a time limit that may be spent waiting for others. The rest is kept for doing the work. */
   waitFraction: 0.5,
-  /** A larger transaction is not forwarded, so that it does not delay other messages. */
-  requestBytesMax: 65_536,
   /** The interval at which hints to clients and other members are renewed, and after which a message is overdue. */
   refreshMs: 200,
   /** The share of a node's rounds that another member must run before clients are directed to it. */
   dominantShare: 0.67,
-  /** A node that has tried to deliver a message more often than this without progress lets other nodes try too. */
-  deliveryAttemptsMax: 3,
-  /** A node stops handing a message over once it has taken it back this many times. */
-  handoversMax: 2,
-  /** A node checks again whether another one is delivering a message after this share of the message's age. */
-  inquiryFraction: 0.25,
-  /** The longest interval between two such checks. */
-  inquiryMsMax: 5_000,
-  /** Expiring keys are ranked in this many shards, because ranking 100,000 keys that expire together is too slow. */
-  rankShards: 256,
 } as const;

@@ -66,7 +66,9 @@ describe("quorate doctor", () => {
     const memoryPlan = { parts: { keys: 1 }, requestValuesBytes: 1, txnValuesBytes: 1 };
     const lanes = [{ name: "keys", bytes: 0, bytesMax: 1, waiting: 0, waitedMs: 0, refused: 1, refusedRecently: true }];
     const examine = () => ({ ...fakeExamine(), memoryPlan, lanes });
-    const { stdout } = await runCli(["doctor", "--endpoints", "http://n1:1", ...flags], { answers: { ...answers, examine } });
+    const { stdout } = await runCli(["doctor", "--endpoints", "http://n1:1", ...flags], {
+      answers: { ...answers, examine },
+    });
     expect([stdout.includes("memory plan"), stdout.includes("lanes")]).toEqual([isShown, isShown]);
     expect(stdout).toContain("has refused requests in the last minute: lane keys");
   });

@@ -54,10 +54,12 @@ async function checkEndpoint(session: Session, endpoint: string, warnings: Set<s
   const startedAt = shell.now();
   let causedBy: readonly string[] = [];
   const check = restrictToPermittedUrls(endpoints, discovery, async () => {
-    const { health = { problems: [] } } = await client.status(endpoint, { checkHealth: true }).catch((error: unknown) => {
-      if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
-      return checkReplica(client, endpoint);
-    });
+    const { health = { problems: [] } } = await client
+      .status(endpoint, { checkHealth: true })
+      .catch((error: unknown) => {
+        if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
+        return checkReplica(client, endpoint);
+      });
     for (const { unhealthy, message, advice } of health.problems) if (!unhealthy) warnings.add(`${message}; ${advice}`);
     if (!health.notReady) causedBy = health.problems.flatMap((each) => (each.unhealthy ? each.member : []));
     return describeFailure(health);

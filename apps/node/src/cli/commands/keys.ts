@@ -73,27 +73,18 @@ export function getCommand(shell: Shell): Command {
 
 /** `quorate put KEY VALUE|-`. */
 export function putCommand(shell: Shell): Command {
-  const command = defineCommand(
-    "put",
-    "write a key and print its revision; a failed condition exits with code 4",
-    [
-      "put config/limit 10",
-      "put motd - < motd.txt                 # from standard input",
-      "put config/limit 11 --if-revision REVISION",
-      "put leader n1 --if-absent --ttl 30s   # expires after 30s",
-      "put offset -- -5                      # a value with a leading dash",
-    ],
-  );
+  const command = defineCommand("put", "write a key and print its revision; a failed condition exits with code 4", [
+    "put config/limit 10",
+    "put motd - < motd.txt                 # from standard input",
+    "put config/limit 11 --if-revision REVISION",
+    "put leader n1 --if-absent --ttl 30s   # expires after 30s",
+    "put offset -- -5                      # a value with a leading dash",
+  ]);
   command
     .argument("<key>", "the key, 1 to 1024 bytes of UTF-8")
     .argument("[value]", valueHelp)
     .option("--stdin", stdinHelp)
-    .addOption(
-      new Option(
-        "--if-revision <revision>",
-        "write only if the key has this revision",
-      ).conflicts("ifAbsent"),
-    )
+    .addOption(new Option("--if-revision <revision>", "write only if the key has this revision").conflicts("ifAbsent"))
     .option("--if-absent", "write only if the key does not exist");
   return addWriteOptions(command).action((key: string, value: string | undefined, flags: PutFlags) =>
     putKey(command, shell, key, value, flags),

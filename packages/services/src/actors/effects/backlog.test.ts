@@ -3,7 +3,7 @@ import { backlogOperation } from "../../api/backlog.ts";
 import { Rights, allRights } from "../../store/auth/rights.ts";
 import { localIndex } from "../../store/base/context.ts";
 import { currentHealth } from "../../cluster/health/checks.ts";
-import { laneGroup, topicOf } from "./effect-entries.ts";
+import { subqueueGroup, topicOf } from "./effect-entries.ts";
 import { JobCluster } from "./effects.test-support.ts";
 import { waitingAges } from "./samples.ts";
 
@@ -122,7 +122,7 @@ describe("R48: a backlog of effects that exceeds the window", () => {
       .mockRejectedValueOnce(new Error("not ready"))
       .mockImplementation(async (query) => {
         const entries = await page(query);
-        if (query.group !== laneGroup(topicOf("job", "mail", false))) return entries;
+        if (query.group !== subqueueGroup(topicOf("job", "mail", false))) return entries;
         read.resolve();
         return await written.promise.then(() => entries);
       });

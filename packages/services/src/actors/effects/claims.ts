@@ -21,7 +21,7 @@ import type { EffectContext } from "./context.ts";
 import { limiterRegister, needsPermit } from "./limiter.ts";
 import type { WorkerLease } from "./local-workers.ts";
 import { acquirePermits, hasMemoryForLimiter, reportToLimiter } from "./permits.ts";
-import type { Offer } from "./lane.ts";
+import type { Offer } from "./subqueue.ts";
 import { updateEffects } from "./store.ts";
 import { renewWorkerLease } from "./worker-lease.ts";
 

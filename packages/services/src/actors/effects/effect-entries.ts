@@ -10,7 +10,7 @@ import { limiterRegister } from "./limiter.ts";
 
 /** The queues of the index that hold effects. An effect without options has one entry at a time. */
 export const effectQueues = {
-  /** Each {@link WaitingEffect}, grouped by {@link laneGroup}, oldest first. */
+  /** Each {@link WaitingEffect}, grouped by {@link subqueueGroup}, oldest first. */
   waiting: "effect.waiting",
   /** Those with a limit again, grouped by topic, oldest first. The data is the limiter. */
   limited: "effect.limited",
@@ -51,13 +51,13 @@ export function topicOf(machine: string, type: string, isSuspect: boolean): stri
 }
 
 /** The group of a topic's effects with this limiter. That of the effects without one is a prefix of the others. */
-export function laneGroup(topic: string, limiter = ""): string {
+export function subqueueGroup(topic: string, limiter = ""): string {
   return `${topic}\n${limiter}`;
 }
 
 /** A cursor that skips all groups of a topic. */
 export function afterTopic(topic: string): { readonly group: string } {
-  return { group: laneGroup(topic, "~") };
+  return { group: subqueueGroup(topic, "~") };
 }
 
 /** Returns the entries that stand for the claimable effects of an instance. */
@@ -92,7 +92,7 @@ function encodeWaiting(effect: WaitingEffect): IndexItem {
   const { topic, at, id, code, attempt, bytes, startsBy, isFirst, limited } = effect;
   const fields: Data = [code, attempt, bytes, startsBy, isFirst];
   const data = JSON.stringify(limited === undefined ? fields : [...fields, limited.limit, limited.timeoutMs]);
-  return { queue: effectQueues.waiting, group: laneGroup(topic, limited?.limiter), order: at, id, data };
+  return { queue: effectQueues.waiting, group: subqueueGroup(topic, limited?.limiter), order: at, id, data };
 }
 
 /** Decodes an entry of the queue `waiting`. */

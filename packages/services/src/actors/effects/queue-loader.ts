@@ -5,9 +5,9 @@ import {
   decodeWaiting,
   effectQueues,
   groupHeads,
-  laneGroup,
+  subqueueGroup,
 } from "./effect-entries.ts";
-import type { Lane, Offer } from "./lane.ts";
+import type { Subqueue, Offer } from "./subqueue.ts";
 import { type ReadyQueue, type ReadyQueues, admits } from "./ready-queues.ts";
 
 /** The dependencies of a {@link QueueLoader}. */
@@ -20,11 +20,11 @@ export interface QueueLoaderOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** The reads for one queue. A pass visits each of the queue's lanes in the index once. */
+/** The reads for one queue. A pass visits each of the queue's subqueues in the index once. */
 interface Progress {
   running?: Promise<void> | undefined;
   pass?: AsyncGenerator<GroupHead, void> | undefined;
-  /** The lane of the pass that waits for memory. */
+  /** The subqueue of the pass that waits for memory. */
   next?: GroupHead | undefined;
   isFirstRun: boolean;
   isFirstPass: boolean;
@@ -39,7 +39,7 @@ const pauseMs = 100;
 /** A repeated pass is delayed by this much for each entry that it reads but cannot use, which bounds its CPU time. */
 const pauseMsPerEntry = 0.2;
 
-/** Refills the ready queues from the index, and rotates their lanes if not all fit in memory (R48). */
+/** Refills the ready queues from the index, and rotates their subqueues if not all fit in memory (R48). */
 export class QueueLoader {
   readonly #options: QueueLoaderOptions;
   readonly #progress = new WeakMap<ReadyQueue, Progress>();
@@ -72,14 +72,14 @@ export class QueueLoader {
   async #run(queue: ReadyQueue, progress: Progress): Promise<void> {
     try {
       while (!this.#isStopped && !queue.isDropped) {
-        const mayScan = this.#placeNextLane(queue, progress) && this.#mayContinuePass(queue, progress);
-        const lanes = take(queue.lanesToRead, concurrentReadsMax);
-        if (lanes.length === 0 && !mayScan) break;
-        const reads = lanes.map((lane) => this.#readLane(lane, progress));
-        const results = await Promise.allSettled(mayScan ? [...reads, this.#findLanes(queue, progress)] : reads);
+        const mayScan = this.#placeNextSubqueue(queue, progress) && this.#mayContinuePass(queue, progress);
+        const subqueues = take(queue.subqueuesToRead, concurrentReadsMax);
+        if (subqueues.length === 0 && !mayScan) break;
+        const reads = subqueues.map((subqueue) => this.#readSubqueue(subqueue, progress));
+        const results = await Promise.allSettled(mayScan ? [...reads, this.#findSubqueues(queue, progress)] : reads);
         if (results.every(({ status }) => status === "fulfilled")) continue;
         for (const result of results) if (result.status === "rejected") this.#options.onError(result.reason);
-        [progress.pass, progress.next, queue.hasUnseenLanes] = [undefined, undefined, true];
+        [progress.pass, progress.next, queue.hasUnseenSubqueues] = [undefined, undefined, true];
         return this.#resumeAfter(queue, progress, pauseMs);
       }
     } finally {
@@ -88,15 +88,15 @@ export class QueueLoader {
     }
   }
 
-  async #readLane(lane: Lane<ReadyQueue>, progress: Progress): Promise<void> {
+  async #readSubqueue(subqueue: Subqueue<ReadyQueue>, progress: Progress): Promise<void> {
     const { index, ready } = this.#options;
-    const [group, entriesMax] = [laneGroup(lane.queue.topic, lane.limiter), lane.readSize];
-    const after = { ...lane.beginRead(), group };
+    const [group, entriesMax] = [subqueueGroup(subqueue.queue.topic, subqueue.limiter), subqueue.readSize];
+    const after = { ...subqueue.beginRead(), group };
     const page = await index.page({ queue: effectQueues.waiting, group, after, entriesMax });
-    const offers = this.#admitted(lane.queue, page).toSorted((a, b) => a.sequence - b.sequence);
-    if (lane.limiter !== "") this.#delayPass(progress, page.length - offers.length);
-    lane.endRead(page[entriesMax - 1]);
-    ready.fill(lane, offers);
+    const offers = this.#admitted(subqueue.queue, page).toSorted((a, b) => a.sequence - b.sequence);
+    if (subqueue.limiter !== "") this.#delayPass(progress, page.length - offers.length);
+    subqueue.endRead(page[entriesMax - 1]);
+    ready.fill(subqueue, offers);
   }
 
   #admitted(queue: ReadyQueue, entries: readonly IndexEntry[]): Offer[] {
@@ -104,7 +104,7 @@ export class QueueLoader {
   }
 
   #mayContinuePass(queue: ReadyQueue, progress: Progress): boolean {
-    if (progress.pass === undefined && !queue.hasUnseenLanes) return false;
+    if (progress.pass === undefined && !queue.hasUnseenSubqueues) return false;
     const delayMs = progress.resumesAtMs - this.#options.clock.now();
     if (delayMs < (progress.pass === undefined ? 1 : pauseMs)) return true;
     this.#resumeAfter(queue, progress, delayMs);
@@ -121,14 +121,14 @@ export class QueueLoader {
     });
   }
 
-  /** Continues the pass for a few lanes. */
-  async #findLanes(queue: ReadyQueue, progress: Progress): Promise<void> {
+  /** Continues the pass for a few subqueues. */
+  async #findSubqueues(queue: ReadyQueue, progress: Progress): Promise<void> {
     const { index, clock } = this.#options;
     if (progress.pass === undefined) {
-      progress.pass = groupHeads(index, effectQueues.waiting, laneGroup(queue.topic));
-      [queue.hasUnseenLanes, queue.isInPass] = [false, true];
+      progress.pass = groupHeads(index, effectQueues.waiting, subqueueGroup(queue.topic));
+      [queue.hasUnseenSubqueues, queue.isInPass] = [false, true];
     }
-    for (let count = 0; count < concurrentReadsMax && this.#placeNextLane(queue, progress); count++) {
+    for (let count = 0; count < concurrentReadsMax && this.#placeNextSubqueue(queue, progress); count++) {
       const { done, value } = await progress.pass.next();
       if (done === true || queue.isDropped) {
         [progress.pass, progress.isFirstPass, queue.isInPass] = [undefined, false, false];
@@ -139,19 +139,19 @@ export class QueueLoader {
     }
   }
 
-  /** Opens or skips the lane that the pass has reached. Returns false if the lane must wait for its turn. */
-  #placeNextLane(queue: ReadyQueue, progress: Progress): boolean {
+  /** Opens or skips the subqueue that the pass has reached. Returns false if the subqueue must wait for its turn. */
+  #placeNextSubqueue(queue: ReadyQueue, progress: Progress): boolean {
     if (progress.next === undefined) return true;
     const { ready } = this.#options;
     const { group, entries, isTruncated } = progress.next;
-    const limiter = group.slice(laneGroup(queue.topic).length);
+    const limiter = group.slice(subqueueGroup(queue.topic).length);
     const [first] = this.#admitted(queue, entries);
-    const isWanted = !queue.lanes.has(limiter) && (first !== undefined || isTruncated);
+    const isWanted = !queue.subqueues.has(limiter) && (first !== undefined || isTruncated);
     const isReady = isWanted && (first === undefined || ready.isReady(queue, first));
-    const isLeftOut = isWanted && ready.openLane(queue, limiter, isReady) === undefined;
-    queue.isLaneWaiting = isLeftOut && isReady;
-    if (queue.isLaneWaiting) return false;
-    queue.hasUnseenLanes ||= isLeftOut;
+    const isLeftOut = isWanted && ready.openSubqueue(queue, limiter, isReady) === undefined;
+    queue.isSubqueueWaiting = isLeftOut && isReady;
+    if (queue.isSubqueueWaiting) return false;
+    queue.hasUnseenSubqueues ||= isLeftOut;
     if (!isReady) this.#delayPass(progress, entries.length);
     progress.next = undefined;
     return true;

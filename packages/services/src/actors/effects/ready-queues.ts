@@ -5,7 +5,7 @@ import { ServiceError } from "../../store/base/error.ts";
 import { Heap } from "../../store/base/heap.ts";
 import { instancePrefix } from "../../store/base/instance-register.ts";
 import { topicOf } from "./effect-entries.ts";
-import { type Item, Lane, type Offer, isSameOffer } from "./lane.ts";
+import { type Item, Subqueue, type Offer, isSameOffer } from "./subqueue.ts";
 import type { LimiterIndex } from "./limiter-index.ts";
 import { needsPermit } from "./limiter.ts";
 
@@ -14,7 +14,7 @@ export interface QueueSource {
   /** The unit of all limits on memory. */
   readonly windowEntriesMax: () => number;
   readonly isEmpty: () => boolean;
-  /** Asks for the queue's lanes to be read from the index. */
+  /** Asks for the queue's subqueues to be read from the index. */
   readonly load: (queue: ReadyQueue) => void;
 }
 
@@ -30,16 +30,16 @@ export interface WorkerScope {
  */
 export interface ReadyQueue extends WorkerScope {
   readonly topic: string;
-  /** The lanes, by when their first entry may be taken. */
-  readonly heap: Heap<Lane<ReadyQueue>>;
-  /** The lanes by limiter, in the order in which they were opened. The first has no limiter, and is never closed. */
-  readonly lanes: Map<string, Lane<ReadyQueue>>;
-  readonly lanesToRead: Set<Lane<ReadyQueue>>;
-  /** Whether the index may have lanes that are not in memory, and that only a new pass would find. */
-  hasUnseenLanes: boolean;
+  /** The subqueues, by when their first entry may be taken. */
+  readonly heap: Heap<Subqueue<ReadyQueue>>;
+  /** The subqueues by limiter, in the order in which they were opened. The first has no limiter, and is never closed. */
+  readonly subqueues: Map<string, Subqueue<ReadyQueue>>;
+  readonly subqueuesToRead: Set<Subqueue<ReadyQueue>>;
+  /** Whether the index may have subqueues that are not in memory, and that only a new pass would find. */
+  hasUnseenSubqueues: boolean;
   isInPass: boolean;
-  /** Whether the pass has found a ready lane, which is the next to be opened. */
-  isLaneWaiting: boolean;
+  /** Whether the pass has found a ready subqueue, which is the next to be opened. */
+  isSubqueueWaiting: boolean;
   isDropped: boolean;
   /** The waiting polls, in order of arrival. */
   readonly waiters: Set<() => void>;
@@ -60,14 +60,14 @@ const typesMax = 50_000;
  * then.
  */
 const takenMs = 1_000;
-/** Each lane may hold this many entries, and each queue this many lanes with a limiter, whatever the others hold. */
+/** Each subqueue may hold this many entries, and each queue this many subqueues with a limiter, whatever the others hold. */
 const guaranteedCount = 2;
 
 /**
  * Matches claimable effects with polls. Workers with the same permissions and machine version share a queue, so a
  * worker never scans effects that it may not run. Adding, removing and taking an entry take logarithmic time.
  *
- * Memory holds only the topics that workers poll, and only the first entries of some of their lanes (R48).
+ * Memory holds only the topics that workers poll, and only the first entries of some of their subqueues (R48).
  */
 export class ReadyQueues {
   readonly #clock: Clock;
@@ -77,10 +77,10 @@ export class ReadyQueues {
   /** The queues by topic, then by the workers' machine version and the instances that they may write. */
   readonly #queues = new Map<string, Map<string, ReadyQueue>>();
   readonly #limiters: LimiterIndex;
-  /** The lanes of all queues, by limiter. */
-  readonly #lanes = new MultiMap<string, Lane<ReadyQueue>>();
+  /** The subqueues of all queues, by limiter. */
+  readonly #subqueues = new MultiMap<string, Subqueue<ReadyQueue>>();
   #itemCount = 0;
-  #laneCount = 0;
+  #subqueueCount = 0;
   #queueCount = 0;
   #sweptAtMs = 0;
 
@@ -90,9 +90,9 @@ export class ReadyQueues {
     this.#source = source;
   }
 
-  /** The number of entries and lanes in memory. */
+  /** The number of entries and subqueues in memory. */
   get size(): number {
-    return this.#itemCount + this.#laneCount;
+    return this.#itemCount + this.#subqueueCount;
   }
 
   /** Replaces the entries of an instance. One that stays keeps its position. */
@@ -100,58 +100,59 @@ export class ReadyQueues {
     for (const offer of offers) {
       for (const queue of this.admitting(offer)) {
         const limiter = offer.limited?.limiter ?? "";
-        const lane =
-          queue.lanes.get(limiter) ?? (queue.isLaneWaiting ? undefined : this.openLane(queue, limiter, true));
-        if (lane !== undefined) this.fill(lane, [offer]);
-        else queue.hasUnseenLanes = true;
+        const subqueue =
+          queue.subqueues.get(limiter) ??
+          (queue.isSubqueueWaiting ? undefined : this.openSubqueue(queue, limiter, true));
+        if (subqueue !== undefined) this.fill(subqueue, [offer]);
+        else queue.hasUnseenSubqueues = true;
         this.#requestReads(queue);
       }
     }
     for (const item of this.#items.get(register)) {
       if (offers.some((offer) => isSameOffer(offer, item.offer))) continue;
       this.#remove(item);
-      this.#reposition(item.lane);
+      this.#reposition(item.subqueue);
     }
   }
 
-  /** Adds entries to a lane, as far as they belong in memory. */
-  fill(lane: Lane<ReadyQueue>, offers: readonly Offer[]): void {
-    if (lane.queue.lanes.get(lane.limiter) !== lane) return;
+  /** Adds entries to a subqueue, as far as they belong in memory. */
+  fill(subqueue: Subqueue<ReadyQueue>, offers: readonly Offer[]): void {
+    if (subqueue.queue.subqueues.get(subqueue.limiter) !== subqueue) return;
     for (const offer of offers) {
-      if (this.#itemsOf(offer).some((item) => item.lane === lane) || !lane.accepts(offer)) continue;
-      const item = { offer, lane, priority: offer.readyMs, index: 0 };
-      lane.heap.add(item);
+      if (this.#itemsOf(offer).some((item) => item.subqueue === subqueue) || !subqueue.accepts(offer)) continue;
+      const item = { offer, subqueue, priority: offer.readyMs, index: 0 };
+      subqueue.heap.add(item);
       this.#items.add(offer.register, item);
       this.#itemCount++;
     }
     // The read found only the entries of other workers.
-    if (offers.length === 0) lane.readSize = Math.min(2 * lane.readSize, this.#batchMax);
-    if (lane.heap.size > 2 * this.#batchMax) this.#truncate(lane, this.#batchMax);
-    else this.#reposition(lane);
+    if (offers.length === 0) subqueue.readSize = Math.min(2 * subqueue.readSize, this.#batchMax);
+    if (subqueue.heap.size > 2 * this.#batchMax) this.#truncate(subqueue, this.#batchMax);
+    else this.#reposition(subqueue);
     this.#limitEntries();
   }
 
   /**
-   * Opens a lane if there is memory for it. With `mayEvict`, it may take the place of the queue's oldest lane, if that
+   * Opens a subqueue if there is memory for it. With `mayEvict`, it may take the place of the queue's oldest subqueue, if that
    * is blocked or has had its turn.
    */
-  openLane(queue: ReadyQueue, limiter: string, mayEvict: boolean): Lane<ReadyQueue> | undefined {
-    const isScarce = this.#laneCount - this.#queueCount >= this.#source.windowEntriesMax();
-    const mayHaveEntries = !holdsAllLanes(queue);
-    if (queue.lanes.size > (isScarce ? guaranteedCount : this.#batchMax)) {
-      const [, oldest] = queue.lanes.values();
+  openSubqueue(queue: ReadyQueue, limiter: string, mayEvict: boolean): Subqueue<ReadyQueue> | undefined {
+    const isScarce = this.#subqueueCount - this.#queueCount >= this.#source.windowEntriesMax();
+    const mayHaveEntries = !holdsAllSubqueues(queue);
+    if (queue.subqueues.size > (isScarce ? guaranteedCount : this.#batchMax)) {
+      const [, oldest] = queue.subqueues.values();
       if (!mayEvict || oldest === undefined || this.#awaitsTurn(oldest)) return undefined;
-      this.#closeLane(oldest);
-      queue.hasUnseenLanes = true;
+      this.#closeSubqueue(oldest);
+      queue.hasUnseenSubqueues = true;
     }
-    const readSize = Math.max(guaranteedCount, Math.floor(this.#batchMax / Math.max(1, queue.lanes.size)));
-    const lane = new Lane(queue, limiter, readSize, mayHaveEntries);
-    queue.lanes.set(limiter, lane);
-    queue.heap.add(lane);
-    if (lane.needsRead) queue.lanesToRead.add(lane);
-    this.#lanes.add(limiter, lane);
-    this.#laneCount++;
-    return lane;
+    const readSize = Math.max(guaranteedCount, Math.floor(this.#batchMax / Math.max(1, queue.subqueues.size)));
+    const subqueue = new Subqueue(queue, limiter, readSize, mayHaveEntries);
+    queue.subqueues.set(limiter, subqueue);
+    queue.heap.add(subqueue);
+    if (subqueue.needsRead) queue.subqueuesToRead.add(subqueue);
+    this.#subqueues.add(limiter, subqueue);
+    this.#subqueueCount++;
+    return subqueue;
   }
 
   /** Whether an entry could be taken now if it were in the queue. */
@@ -166,15 +167,15 @@ export class ReadyQueues {
     return [...this.#queuesOf({ topic })].some(
       (queue) =>
         queue.rights.allows("write", register) &&
-        holdsAllLanes(queue) &&
-        [...queue.lanes.values()].every(({ holdsAll }) => holdsAll),
+        holdsAllSubqueues(queue) &&
+        [...queue.subqueues.values()].every(({ holdsAll }) => holdsAll),
     );
   }
 
   /** Discards all entries, and reads them again. */
   reload(): void {
     for (const queue of [...this.#queues.values()].flatMap((queues) => [...queues.values()])) {
-      for (const lane of queue.lanes.values()) this.#closeLane(lane);
+      for (const subqueue of queue.subqueues.values()) this.#closeSubqueue(subqueue);
       this.#startQueue(queue);
     }
   }
@@ -212,16 +213,16 @@ export class ReadyQueues {
     let bytes = 0;
     for (let rest = queues; rest.length > 0;) {
       rest = rest.filter(({ heap }) => {
-        const lane = heap.first;
-        const offer = lane?.heap.first?.offer;
-        if (lane === undefined || offer === undefined) return false;
-        if (lane.priority > now || taken.length >= countMax || bytes >= bytesMax) return false;
+        const subqueue = heap.first;
+        const offer = subqueue?.heap.first?.offer;
+        if (subqueue === undefined || offer === undefined) return false;
+        if (subqueue.priority > now || taken.length >= countMax || bytes >= bytesMax) return false;
         taken.push(offer);
         bytes += offer.bytes;
-        lane.servedAtMs = now;
-        lane.readSize = Math.min(lane.readSize + 2, this.#batchMax);
+        subqueue.servedAtMs = now;
+        subqueue.readSize = Math.min(subqueue.readSize + 2, this.#batchMax);
         this.#setTaken(offer, now + takenMs);
-        if (needsPermit(offer.limited?.limit)) this.#limiters.reserve(lane.limiter, 1);
+        if (needsPermit(offer.limited?.limit)) this.#limiters.reserve(subqueue.limiter, 1);
         return true;
       });
     }
@@ -235,7 +236,7 @@ export class ReadyQueues {
 
   /** Must be called when a limiter has changed. */
   limiterChanged(limiter: string): void {
-    for (const lane of this.#lanes.get(limiter)) this.#reposition(lane);
+    for (const subqueue of this.#subqueues.get(limiter)) this.#reposition(subqueue);
   }
 
   /**
@@ -262,7 +263,7 @@ export class ReadyQueues {
     return this.#queues.get(topic)?.values() ?? [];
   }
 
-  /** The maximum number of entries in one read, and of lanes with a limiter in one queue. */
+  /** The maximum number of entries in one read, and of subqueues with a limiter in one queue. */
   get #batchMax(): number {
     return Math.max(guaranteedCount, Math.floor(this.#source.windowEntriesMax() / 4));
   }
@@ -273,60 +274,61 @@ export class ReadyQueues {
 
   #setTaken(offer: Offer, untilMs: number | undefined): void {
     for (const item of this.#itemsOf(offer)) {
-      item.lane.heap.remove(item);
+      item.subqueue.heap.remove(item);
       item.priority = untilMs ?? item.offer.readyMs;
-      item.lane.heap.add(item);
-      this.#reposition(item.lane);
+      item.subqueue.heap.add(item);
+      this.#reposition(item.subqueue);
     }
   }
 
   #remove(item: Item<ReadyQueue>): void {
-    item.lane.heap.remove(item);
+    item.subqueue.heap.remove(item);
     this.#items.delete(item.offer.register, item);
     this.#itemCount--;
   }
 
-  #truncate(lane: Lane<ReadyQueue>, count: number): void {
-    for (const item of lane.truncate(count)) this.#remove(item);
-    this.#reposition(lane);
+  #truncate(subqueue: Subqueue<ReadyQueue>, count: number): void {
+    for (const item of subqueue.truncate(count)) this.#remove(item);
+    this.#reposition(subqueue);
   }
 
-  /** Cuts all lanes to an equal share if together they hold too many entries. The busy ones then grow again. */
+  /** Cuts all subqueues to an equal share if together they hold too many entries. The busy ones then grow again. */
   #limitEntries(): void {
     const sharedMax = this.#source.windowEntriesMax();
-    if (this.#itemCount <= 2 * (sharedMax + guaranteedCount * this.#laneCount)) return;
-    const lanes = [...this.#lanes].flatMap(([, each]) => [...each]).filter(({ heap }) => heap.size > 0);
-    for (const lane of lanes) this.#truncate(lane, guaranteedCount + Math.floor(sharedMax / lanes.length));
+    if (this.#itemCount <= 2 * (sharedMax + guaranteedCount * this.#subqueueCount)) return;
+    const subqueues = [...this.#subqueues].flatMap(([, each]) => [...each]).filter(({ heap }) => heap.size > 0);
+    for (const subqueue of subqueues)
+      this.#truncate(subqueue, guaranteedCount + Math.floor(sharedMax / subqueues.length));
   }
 
-  #awaitsTurn({ servedAtMs, heap, priority }: Lane<ReadyQueue>): boolean {
+  #awaitsTurn({ servedAtMs, heap, priority }: Subqueue<ReadyQueue>): boolean {
     return servedAtMs === Number.NEGATIVE_INFINITY && (heap.size === 0 || priority <= this.#clock.now());
   }
 
-  #closeLane(lane: Lane<ReadyQueue>): void {
-    const { queue, limiter, heap } = lane;
+  #closeSubqueue(subqueue: Subqueue<ReadyQueue>): void {
+    const { queue, limiter, heap } = subqueue;
     while (heap.first !== undefined) this.#remove(heap.first);
-    queue.heap.remove(lane);
-    queue.lanes.delete(limiter);
-    queue.lanesToRead.delete(lane);
-    this.#lanes.delete(limiter, lane);
-    this.#laneCount--;
+    queue.heap.remove(subqueue);
+    queue.subqueues.delete(limiter);
+    queue.subqueuesToRead.delete(subqueue);
+    this.#subqueues.delete(limiter, subqueue);
+    this.#subqueueCount--;
   }
 
-  /** Moves a lane to the time at which its first entry may be taken, or closes it if it is empty. */
-  #reposition(lane: Lane<ReadyQueue>): void {
-    const { queue, limiter, servedAtMs } = lane;
-    const { first } = lane.heap;
-    if (first === undefined && lane.holdsAll && limiter !== "") this.#closeLane(lane);
+  /** Moves a subqueue to the time at which its first entry may be taken, or closes it if it is empty. */
+  #reposition(subqueue: Subqueue<ReadyQueue>): void {
+    const { queue, limiter, servedAtMs } = subqueue;
+    const { first } = subqueue.heap;
+    if (first === undefined && subqueue.holdsAll && limiter !== "") this.#closeSubqueue(subqueue);
     else {
-      queue.heap.remove(lane);
-      lane.priority =
+      queue.heap.remove(subqueue);
+      subqueue.priority =
         first === undefined
           ? Number.POSITIVE_INFINITY
           : Math.max(first.priority, servedAtMs, this.#opensAtMs(queue, first.offer));
-      queue.heap.add(lane);
-      if (lane.needsRead) queue.lanesToRead.add(lane);
-      else queue.lanesToRead.delete(lane);
+      queue.heap.add(subqueue);
+      if (subqueue.needsRead) queue.subqueuesToRead.add(subqueue);
+      else queue.subqueuesToRead.delete(subqueue);
       this.dispatch(queue);
     }
     this.#requestReads(queue);
@@ -334,17 +336,17 @@ export class ReadyQueues {
 
   #opensAtMs(queue: ReadyQueue, { limited }: Offer): number {
     if (limited === undefined) return Number.NEGATIVE_INFINITY;
-    const awaitedCount = holdsAllLanes(queue) ? this.#lanes.size : this.#limiters.size;
+    const awaitedCount = holdsAllSubqueues(queue) ? this.#subqueues.size : this.#limiters.size;
     return this.#limiters.opensAtMs(limited.limiter, limited.limit, awaitedCount);
   }
 
   #requestReads(queue: ReadyQueue): void {
-    if (queue.lanesToRead.size > 0 || !holdsAllLanes(queue)) this.#source.load(queue);
+    if (queue.subqueuesToRead.size > 0 || !holdsAllSubqueues(queue)) this.#source.load(queue);
   }
 
   #startQueue(queue: ReadyQueue): void {
-    queue.hasUnseenLanes = !this.#source.isEmpty();
-    this.openLane(queue, "", false);
+    queue.hasUnseenSubqueues = !this.#source.isEmpty();
+    this.openSubqueue(queue, "", false);
     this.#requestReads(queue);
   }
 
@@ -355,12 +357,12 @@ export class ReadyQueues {
     const queue: ReadyQueue = {
       ...worker,
       heap: new Heap(),
-      lanes: new Map(),
+      subqueues: new Map(),
       topic,
-      lanesToRead: new Set(),
-      hasUnseenLanes: false,
+      subqueuesToRead: new Set(),
+      hasUnseenSubqueues: false,
       isInPass: false,
-      isLaneWaiting: false,
+      isSubqueueWaiting: false,
       isDropped: false,
       waiters: new Set(),
       usedAtMs: 0,
@@ -380,7 +382,7 @@ export class ReadyQueues {
     for (const [topic, queues] of this.#queues) {
       for (const [scope, queue] of queues) {
         if (now - queue.usedAtMs <= unusedMs || queue.waiters.size > 0) continue;
-        for (const lane of queue.lanes.values()) this.#closeLane(lane);
+        for (const subqueue of queue.subqueues.values()) this.#closeSubqueue(subqueue);
         queue.isDropped = true;
         queues.delete(scope);
         this.#queueCount--;
@@ -390,8 +392,8 @@ export class ReadyQueues {
   }
 }
 
-function holdsAllLanes({ hasUnseenLanes, isInPass }: ReadyQueue): boolean {
-  return !hasUnseenLanes && !isInPass;
+function holdsAllSubqueues({ hasUnseenSubqueues, isInPass }: ReadyQueue): boolean {
+  return !hasUnseenSubqueues && !isInPass;
 }
 
 /** Whether workers with this scope may claim an effect. */

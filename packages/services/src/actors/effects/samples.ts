@@ -4,7 +4,7 @@ import { instanceOf } from "../../store/base/instance-register.ts";
 import { replacementsOf } from "../transitions/replacement.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import type { EffectContext } from "./context.ts";
-import { afterTopic, decodeWaiting, effectQueues, groupHeads, laneGroup, typeOf } from "./effect-entries.ts";
+import { afterTopic, decodeWaiting, effectQueues, groupHeads, subqueueGroup, typeOf } from "./effect-entries.ts";
 import type { EffectIndex } from "./effect-index.ts";
 
 /** The longest wait among the due effects of one machine and type. */
@@ -46,7 +46,7 @@ export function waitingAges(effects: Pick<EffectIndex, "sample" | "limiters">): 
 }
 
 async function oldestByLimiter(index: LocalIndex, topic: string): Promise<(readonly [limiter: string, at: number])[]> {
-  const [prefix, heads] = [laneGroup(topic), [] as (readonly [string, number])[]];
+  const [prefix, heads] = [subqueueGroup(topic), [] as (readonly [string, number])[]];
   for await (const { group, entries } of groupHeads(index, effectQueues.waiting, prefix)) {
     if (heads.push([group.slice(prefix.length), entries[0].order]) < limitersMax) continue;
     const oldest = await index.page({ queue: effectQueues.limited, group: topic, entriesMax: limitersMax });

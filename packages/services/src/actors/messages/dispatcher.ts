@@ -28,8 +28,16 @@ const activeBytesMax = 32 * 1024 * 1024;
 const retryMsMin = 100;
 const retryMsMax = 5_000;
 
-const { refreshMs, transactionPhases, inquiryFraction, inquiryMsMax, deliveryAttemptsMax, handoversMax } =
-  placementTuning;
+/** A node that has tried to deliver a message more often than this without progress lets other nodes try too. */
+const deliveryAttemptsMax = 3;
+/** A node stops handing a message over once it has taken it back this many times. */
+const handoversMax = 2;
+/** A node checks again whether another one is delivering a message after this share of the message's age. */
+const inquiryFraction = 0.25;
+/** The longest interval between two such checks. */
+const inquiryMsMax = 5_000;
+
+const { refreshMs, transactionPhases } = placementTuning;
 
 /** A deadlock that has lasted this long, although outboxes may exceed their limit, is resolved by failing messages. */
 const deadlockMs = 5_000;

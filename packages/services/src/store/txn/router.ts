@@ -53,7 +53,10 @@ interface OpenSession {
  */
 const windowMax = 128;
 
-const { requestBytesMax, transactionPhases, waitFraction, windowMsMin, windowPhases } = placementTuning;
+/** A larger transaction is not forwarded, so that it does not delay other messages. */
+const requestBytesMax = 65_536;
+
+const { transactionPhases, waitFraction, windowMsMin, windowPhases } = placementTuning;
 
 /**
  * Sends transactions to the owner of their registers, the coordinator, where they commit in groups and on cached

@@ -18,26 +18,26 @@ export function isSameOffer(one: WaitingEffect, other: WaitingEffect): boolean {
   return one.id === other.id && one.at === other.at && one.topic === other.topic;
 }
 
-/** A position among the index entries of a lane. */
+/** A position among the index entries of a subqueue. */
 export type Cursor = Pick<IndexEntry, "order" | "key" | "id">;
 
-/** An offer in a lane. Its priority is the time at which it may be taken. */
+/** An offer in a subqueue. Its priority is the time at which it may be taken. */
 export interface Item<Queue> extends HeapItem {
   readonly offer: Offer;
-  readonly lane: Lane<Queue>;
+  readonly subqueue: Subqueue<Queue>;
 }
 
 /**
- * The entries of a queue that share a limiter, or that have none, oldest first. An exhausted limiter postpones its lane
+ * The entries of a queue that share a limiter, or that have none, oldest first. An exhausted limiter postpones its subqueue
  * as a whole, so no poll scans a backlog that it may not run. Only the first entries are in memory (R48).
  */
-export class Lane<Queue> implements HeapItem {
+export class Subqueue<Queue> implements HeapItem {
   priority: number = Number.POSITIVE_INFINITY;
   index = 0;
   readonly queue: Queue;
   readonly limiter: string;
   readonly heap: Heap<Item<Queue>> = new Heap();
-  /** When an entry was last taken. The lane then waits behind the other ready lanes. */
+  /** When an entry was last taken. The subqueue then waits behind the other ready subqueues. */
   servedAtMs: number = Number.NEGATIVE_INFINITY;
   /** The number of entries in one read of the index. It grows as workers take entries. */
   readSize: number;
@@ -53,7 +53,7 @@ export class Lane<Queue> implements HeapItem {
     this.#end = mayHaveEntries ? { order: 0, key: "", id: "" } : undefined;
   }
 
-  /** Whether all entries of the lane are in memory. */
+  /** Whether all entries of the subqueue are in memory. */
   get holdsAll(): boolean {
     return this.#end === undefined;
   }
