@@ -230,15 +230,6 @@ const config: OxlintConfig = {
     // These files export test suites that take the test runner as an argument.
     { files: ["packages/*/src/testing/**"], rules: { "eslint/max-lines-per-function": "off" } },
     { files: ["tools/**", "test/**", "apps/demo/**", "examples/**"], rules: { "eslint/no-console": "off" } },
-    {
-      // CommonJS launchers must run on any version of Node.js.
-      files: ["**/*.cjs"],
-      rules: {
-        "eslint/no-var": "off",
-        "typescript/unbound-method": "off",
-        "unicorn/prefer-node-protocol": "off",
-      },
-    },
     // A transaction has a `then` list, both in its JSON document and in the CLI command.
     {
       files: ["**/txn*.ts", "test/cluster/transactions.e2e.test.ts", "test/simulation/{calls.test,progress-calls}.ts"],

@@ -8,7 +8,7 @@ import { run } from "./run.ts";
 import { root } from "./workspace.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate-launch-")));
-const launcher = join(root, "tools/launch.cjs");
+const launcher = join(root, "tools/launch.ts");
 
 beforeAll(() => {
   writeFileSync(
@@ -44,17 +44,28 @@ describe("the launcher", () => {
     });
   });
 
-  const windows = "--import=data:text/javascript,Object.defineProperty(process,`platform`,{value:`win32`})";
   it.each([
     ["the default V8 heap flags", "", ["--max-semi-space-size=64", "--no-allocation-site-pretenuring"]],
     ["no heap flags if NODE_OPTIONS sets the semi-space size", "--max-semi-space-size=8", []],
-    ["no heap flags on Windows, where it cannot re-execute itself", windows, []],
   ])("runs a script with %s", async (_, options, flags) => {
     const env = { NODE_OPTIONS: options };
     const ended = await run(process.execPath, [launcher, join(folder, "flags.mjs")], { deadlineMs: hangMs, env });
-    // The signal deduplication module is passed on in case the script re-executes itself.
-    const all = [...flags, "--require", join(root, "tools/signals.cjs")];
+    // The launcher, which merges signals, is passed on in case the script re-executes itself.
+    const all = [...flags, "--no-turbo-fast-api-calls", "--require", launcher];
     expect([ended.code, ended.stdout]).toEqual([0, `${JSON.stringify(all)}\n`]);
+  });
+
+  it.each([
+    ["process,`platform`,{value:`win32`}", "the repository's scripts need Linux or macOS; on Windows, use WSL"],
+    ["process.versions,`node`,{value:`26.13.1`}", "Node.js must be 26.14 or later, got 26.13.1"],
+  ])("refuses an unsupported platform (%#)", async (property, message) => {
+    const args = [
+      `--import=data:text/javascript,Object.defineProperty(${property})`,
+      launcher,
+      join(folder, "flags.mjs"),
+    ];
+    const ended = await run(process.execPath, args, { deadlineMs: hangMs });
+    expect([ended.code, ended.output]).toEqual([1, `quorate: ${message}\n`]);
   });
 
   it.each([

@@ -9,12 +9,12 @@ import { root } from "./workspace.ts";
 const upToDate = "Scope: all 16 workspace projects\nLockfile is up to date, resolution step is skipped\n";
 
 /** Runs the setup with a fake `npx` that prints this output and exits with this code. */
-async function runSetup(output: string, code: number): Promise<RunResult> {
+async function runSetup(output: string, code: number, ...script: readonly string[]): Promise<RunResult> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-setup-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "npx"), `#!/bin/sh\ncat <<'END'\n${output}END\nexit ${code}\n`, { mode: 0o755 });
   const env = { PATH: `${folder}:${process.env["PATH"] ?? ""}` };
-  return run(process.execPath, [join(root, "tools/setup.cjs")], { deadlineMs: hangMs, env });
+  return run(process.execPath, [join(root, "tools/launch.ts"), "--build", ...script], { deadlineMs: hangMs, env });
 }
 
 describe("the setup script", () => {
@@ -37,7 +37,7 @@ describe("the setup script", () => {
     },
   );
 
-  it("prints its log if it fails", async () => {
-    expect(await runSetup(upToDate, 3)).toEqual({ code: 3, output: upToDate, stdout: "" });
+  it("prints its log if it fails, and does not run the script", async () => {
+    expect(await runSetup(upToDate, 3, "missing.ts")).toEqual({ code: 3, output: upToDate, stdout: "" });
   });
 });

@@ -8,7 +8,7 @@ import { runPage } from "../docs/run-pages.ts";
 import { isExecuted } from "../docs/steps.ts";
 import { installMs, removeInstallations } from "../support/installations.ts";
 import { buildCache, documentedCommands, systemPath } from "./guide.ts";
-import { checkInstallation } from "./installation.ts";
+import { checkInstallation, findDeadLinks } from "./installation.ts";
 
 // Installs the last commit of this clone from its git URL.
 
@@ -41,6 +41,20 @@ describe.each([
   it("every subcommand and lazily loaded module works", (test) => {
     const program = join(cwd, modules, "quorate/packed/program");
     return checkInstallation(test, { binaries: [binaries], node: "node", packages: [program] });
+  });
+
+  it("its READMEs have no dead link", () => {
+    const pages = "{.,packed/program,packed/program/node_modules/@quorate/*}/README.md";
+    expect(findDeadLinks(join(cwd, modules, "quorate"), pages)).toEqual([]);
+  });
+
+  it("a project can add the client without another build", async () => {
+    const project = mkdtempSync(join(folder, "project-"));
+    const script = `npm init --yes
+      npm install --prefer-offline '${join(cwd, modules)}/quorate/packed/quorate-client.tgz'
+      node --print 'typeof require("@quorate/client").connect'`;
+    const { stdout, output } = await run("bash", ["-ec", script], { cwd: project, env, deadlineMs: installMs });
+    expect(stdout, output).toMatch(/^function$/m);
   });
 
   it("the deployment guide works, with TLS and authentication", (test) => {

@@ -8,10 +8,10 @@ export const systemPath = (process.env["PATH"] ?? "").split(delimiter).filter((p
 /** Only the global installation builds from scratch. The others would repeat the same build. */
 export const buildCache = { TURBO_CACHE_DIR: join(root, ".turbo/cache") };
 
-/** The block of the installation guide that contains `excerpt`, with this clone as the Git URL. */
-export function documentedCommands(excerpt: string): string {
-  const blocks = readPages().get("docs/getting-started/installation.md");
+/** The block of a page that contains `excerpt`, with this clone as the Git URL. */
+export function documentedCommands(excerpt: string, page = "docs/getting-started/installation.md"): string {
+  const blocks = readPages().get(page);
   const block = blocks?.find(({ code }) => code.includes(excerpt));
-  if (block === undefined) throw new Error(`the installation guide has no block with ${excerpt}`);
+  if (block === undefined) throw new Error(`${page} has no block with ${excerpt}`);
   return block.code.replace("file://$PWD", pathToFileURL(root).href);
 }

@@ -1,7 +1,8 @@
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { createTempDirectory } from "@quorate/harness";
 import type { TestContext } from "vitest";
+import { findBrokenLinks } from "../../tools/checks/links.ts";
 import { run } from "../../tools/run.ts";
 import { installMs } from "../support/installations.ts";
 import { requireNetworkNamespace, requireProgram } from "../support/programs.ts";
@@ -69,4 +70,15 @@ export function installImage(context: string): Installation {
     for device in /dev/{null,urandom}; do touch "$image$device"; mount --bind $device "$image$device"; done
   )`;
   return { binaries: [binaries], node: "node", packages: ["/opt/quorate"], mounts };
+}
+
+/** The links that lead nowhere in the pages of an installation that match a pattern. Throws if none matches. */
+export function findDeadLinks(folder: string, pattern: string): readonly string[] {
+  const pages = globSync(pattern, { cwd: folder });
+  if (pages.length === 0) throw new Error(`${folder} has no ${pattern}`);
+  const read = (path: string): string | undefined =>
+    statSync(join(folder, path), { throwIfNoEntry: false })?.isFile()
+      ? readFileSync(join(folder, path), "utf8")
+      : undefined;
+  return pages.flatMap((page) => findBrokenLinks(page, { exists: (path) => existsSync(join(folder, path)), read }));
 }

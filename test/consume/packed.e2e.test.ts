@@ -4,9 +4,10 @@ import { basename, dirname, join } from "node:path";
 import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Example, readExamples, runExample } from "../../tools/checks/examples.ts";
+import { extractPackage } from "../../tools/pack/program.ts";
 import { run, runPnpm } from "../../tools/run.ts";
 import { installMs, removeInstallations } from "../support/installations.ts";
-import { checkInstallation, installImage } from "./installation.ts";
+import { checkInstallation, findDeadLinks, installImage } from "./installation.ts";
 
 // Tests the output of `npm run pack`, installed without anything else from this repository.
 
@@ -61,6 +62,16 @@ it("every subcommand and lazily loaded module works when npm installs each progr
 
 it("every subcommand and lazily loaded module works in the image, with a read-only root", (test) =>
   checkInstallation(test, installImage(join(folder, "packed/image"))));
+
+it("no page in a tarball has a dead link", async () => {
+  const tarballs = globSync(join(folder, "packed/*.tgz"));
+  expect(tarballs).toContain(tarballPath("client"));
+  for (const tarball of tarballs) {
+    const unpacked = join(createProject(), "node_modules/@quorate/alone");
+    await extractPackage(tarball, unpacked);
+    expect(findDeadLinks(unpacked, "**/*.md"), tarball).toEqual([]);
+  }
+});
 
 it("npm run pack commits the built program to an installable branch, with its unpublished dependencies bundled", async () => {
   const manifest = JSON.parse(await git("show", `${branch}:package.json`)) as {

@@ -82,7 +82,8 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   "README.md": {
     blocks: {
       "npm start": { notRun: "runs the demo and `npm test`, for minutes" },
-      "git+file": { notRun: "builds for minutes; test/consume runs the same command from the installation guide" },
+      "npm run pack": installed,
+      "quorate-client.tgz": { notRun: "test/consume runs it, after the commands that build the tarball" },
       "quorate put greeting": { prints: /^OK \S+\ngreeting\nhello$/m },
     },
   },
@@ -98,7 +99,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     blocks: {
       "git+file": installed,
       "npm run pack": installed,
-      "quorate-node.tgz": {
+      "quorate-client.tgz": {
         after: `"$npm_config_prefix/bin/quorate" version; node -e 'import("@quorate/client")'`,
       },
     },

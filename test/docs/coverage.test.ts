@@ -79,7 +79,7 @@ describe("shell blocks that are not run", () => {
       [...code.matchAll(calls)].flatMap(([, name = "", args = ""]) => {
         const script = scripts[name];
         if (script === undefined) return [`${place}: ${name}`];
-        const entry = /launch\.cjs (\S+)/.exec(script)?.[1];
+        const entry = /launch\.ts (?:--\w+ )?(\w\S+)/.exec(script)?.[1];
         const flags = [...args.matchAll(/ --([a-z-]+)/g)].map(([, flag = ""]) => flag);
         if (entry === undefined || flags.length === 0) return [];
         const sources = readSourcesNear(entry);

@@ -56,7 +56,7 @@ stop_all() {
 # use_scripts [FLAG]: provides the repository's npm scripts, with FLAG appended to each. They skip their first step, the
 # installation and build, because repeating it would rewrite files that other tests are using.
 use_scripts() {
-  sed -E "s|node tools/setup.cjs && exec node tools/(launch.cjs [^\"]*)|exec node '$REPOSITORY'/tools/\1 ${1:-}|" \
+  sed -E "s|node tools/launch.ts --build ([^\"]*)|node '$REPOSITORY'/tools/launch.ts \1 ${1:-}|" \
     "$REPOSITORY/package.json" >package.json
 }
 

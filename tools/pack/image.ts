@@ -1,4 +1,4 @@
-import { chmodSync, copyFileSync, cpSync, existsSync, linkSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, cpSync, existsSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { unpackProgram } from "./program.ts";
 import { captureOutput } from "../run.ts";
@@ -15,6 +15,13 @@ export async function prepareImageContext(tarball: string, context: string): Pro
   if (process.platform !== "linux")
     throw new Error(
       `the container image must be built on Linux because it copies the local Node.js binary, got ${process.platform}`,
+    );
+  // A distribution's build loads parts of itself from files that `ldd` does not list, or from paths of its own.
+  if (
+    Object.entries(process.config.variables).some(([name, value]) => name.startsWith("node_shared") && value === true)
+  )
+    throw new Error(
+      `the container image needs a self-contained Node.js, such as that of nodejs.org, got ${process.execPath}`,
     );
   const image = join(context, "root");
   await unpackProgram(tarball, join(image, installDirectory));
@@ -35,13 +42,7 @@ export async function prepareImageContext(tarball: string, context: string): Pro
 /** Copies the running Node.js binary, and its shared libraries to the paths from which it loads them. */
 async function copyNode(destination: string, image: string): Promise<void> {
   mkdirSync(dirname(destination), { recursive: true });
-  const node = realpathSync(process.execPath);
-  try {
-    linkSync(node, destination);
-  } catch {
-    // Hard links cannot cross file systems.
-    copyFileSync(node, destination);
-  }
+  copyFileSync(process.execPath, destination);
   const libraries = await captureOutput("ldd", [process.execPath]);
   const paths = [...libraries.matchAll(/(?:=> |^\s*)(\/\S+) \(0x/gm)].map(([, path = ""]) => path);
   // Older C libraries load their DNS resolver modules at run time, so `ldd` does not list them.

@@ -3,10 +3,11 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { prepareImageContext } from "./image.ts";
+import { detachPackage } from "./links.ts";
 import { packAll } from "./pack.ts";
 import { extractPackage, unpackProgram } from "./program.ts";
 import { captureOutput, run } from "../run.ts";
-import { type Manifest, root } from "../workspace.ts";
+import { type Manifest, publishedPackages, root } from "../workspace.ts";
 
 // `npm run pack [-- FOLDER]`: packs every published package into a tarball that needs no registry for the others. It names
 // those that it depends on as files beside it, so that packages which are installed together share one copy of each.
@@ -29,9 +30,12 @@ const target = resolve(positionals[0] ?? join(root, "packed"));
 const work = mkdtempSync(join(tmpdir(), "quorate-pack-"));
 try {
   const packages = new Map<string, Unpacked>();
+  const origins = new Map(publishedPackages().map(({ path, manifest }) => [manifest.name, path]));
+  console.error(`packing ${origins.size} packages`);
   for (const tarball of await packAll(work)) {
     const folder = join(work, basename(tarball, ".tgz"));
     const manifest = await extractPackage(tarball, folder);
+    detachPackage(folder, origins.get(manifest.name) ?? ".");
     packages.set(manifest.name, { folder, manifest });
   }
   mkdirSync(target, { recursive: true });
@@ -46,6 +50,7 @@ try {
     await unpackProgram(program, join(target, "program"));
   }
   if (values.image === true) {
+    console.error("collecting the files of the image");
     const context = join(target, "image");
     rmSync(context, { recursive: true, force: true });
     await prepareImageContext(program, context);

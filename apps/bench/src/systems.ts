@@ -92,7 +92,7 @@ function buildCommit(commit: string, log: (line: string) => void): string {
     });
   run("git", "clone", "--quiet", "--no-checkout", repository, ".");
   run("git", "checkout", "--quiet", "--detach", commit);
-  run(process.execPath, "tools/setup.cjs");
+  run("npm", "run", "--silent", "setup");
   writeFileSync(builtMarker, "");
   return checkout;
 }

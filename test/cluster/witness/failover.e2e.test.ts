@@ -1,5 +1,5 @@
 // The full-size run:
-//   WITNESS_FAULTS=20 WITNESS_KEYS=1000000 WITNESS_PAUSE_MS=2000 pnpm exec vitest run test/cluster/witness/failover
+//   WITNESS_FAULTS=20 WITNESS_KEYS=1000000 WITNESS_PAUSE_MS=2000 npx vitest run test/cluster/witness/failover
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
