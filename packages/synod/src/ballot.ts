@@ -53,7 +53,7 @@ export function isZeroBallot(ballot: Ballot): boolean {
  */
 export function ballotBefore(ballot: Ballot): Ballot {
   assert(ballot.counter > 0, "ballot counter must be positive");
-  return { ...ballot, counter: ballot.counter - 1 };
+  return { epoch: ballot.epoch, counter: ballot.counter - 1, proposer: ballot.proposer };
 }
 
 /** Formats a ballot as `epoch.counter.proposer`, the form used in logs and revisions. */

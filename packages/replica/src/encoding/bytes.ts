@@ -1,7 +1,7 @@
 import { type Ballot, type ProposerId, assert, isBallot } from "@quorate/synod";
 import { copyOf } from "./slab.ts";
 import { decodeText, encodeText } from "./text.ts";
-import { readVarint, varintLength, writeVarint } from "./varint.ts";
+import { readVarint, varintLength, writeVarint } from "@quorate/varint";
 
 /** The maximum length of a string whose length prefix is one byte. If it is ASCII, it is written without an encoder. */
 const shortTextMax = 0x7f;
@@ -181,16 +181,6 @@ export class ByteReader {
     const ballot = { epoch: this.number(), counter: this.number(), proposer: this.id() as ProposerId };
     assert(isBallot(ballot), "malformed record: ballot out of range");
     return ballot;
-  }
-
-  /** Skips the first ballot of a record without decoding it. */
-  skipFirstBallot(): void {
-    this.number();
-    this.number();
-    const position = this.number();
-    assert(position === 0, "malformed record: the first id must not be a reference");
-    const length = this.number();
-    this.#offset += length;
   }
 
   end(): void {

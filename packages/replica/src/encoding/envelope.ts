@@ -8,6 +8,7 @@ import {
   maxBallot,
   zeroBallot,
 } from "@quorate/synod";
+import { readVarint } from "@quorate/varint";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Current } from "../api/change.ts";
 import {
@@ -265,18 +266,18 @@ export function hasTag(bytes: Uint8Array): boolean {
  * register may be garbage-collected.
  */
 export function isTombstone(bytes: Uint8Array): boolean {
-  try {
-    const reader = new ByteReader(bytes);
-    const format = reader.number();
-    if (format !== formatVersion && format !== formatVersion + stampedFlag) return false;
-    // Read no further than needed, because the store calls this for every value written.
-    reader.skipFirstBallot();
-    reader.number(); // Skip the index.
-    reader.number(); // Skip the version.
-    return reader.number() === 0;
-  } catch {
-    return false;
-  }
+  if (bytes[0] !== formatVersion && bytes[0] !== formatVersion + stampedFlag) return false;
+  // The store calls this for every value written, so it only steps over the ballot, the index and the version.
+  const id = skipNumbers(bytes, 1, 2);
+  const idBytes = bytes[id] === 0 ? readVarint(bytes, id + 1, bytes.length) : -1;
+  return idBytes >= 0 && bytes[skipNumbers(bytes, skipNumbers(bytes, id, 2) + idBytes, 2)] === 0;
+}
+
+/** Returns the offset after some varints, which is beyond the bytes if they end earlier. */
+function skipNumbers(bytes: Uint8Array, offset: number, count: number): number {
+  let at = offset;
+  for (let left = count; left > 0 && at <= bytes.length; at++) if (!((bytes[at] as number) >= 0x80)) left--;
+  return at;
 }
 
 /** Decodes only the position of the last change, which is the start of an envelope. */

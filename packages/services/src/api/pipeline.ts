@@ -7,7 +7,7 @@ import type { RequestContext, Services } from "../assembly/services.ts";
 import { anyUser, withCaller } from "../store/auth/context.ts";
 import { type Credentials, system } from "../store/auth/caller.ts";
 import { checkEtcdKeys } from "../store/auth/etcd-keys.ts";
-import { denialReasonFor } from "../store/auth/rights.ts";
+import { type RequiredPermission, denialReasonFor } from "../store/auth/rights.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/context.ts";
 import { type ErrorReason, ServiceError, invalidArgument } from "../store/base/error.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
@@ -82,7 +82,7 @@ export class Pipeline {
     const { access, role } = this.#services;
     const [stated] = source.metadata(etcdKeysKey);
     const allowsEtcdKeys = stated === undefined ? undefined : stated === "true";
-    const needsCaller = rule.needsCaller === true || allowsEtcdKeys !== false || access.hasSeals;
+    const needsCaller = rule.needsCaller === true || (allowsEtcdKeys ?? access.mayHaveOlderGateways) || access.hasSeals;
     // A proxying node always reads the credentials, because the voter may learn before it that authentication is
     // enabled.
     if (access.isOff && !needsCaller && !role.relays) return this.#anonymous;
@@ -270,10 +270,12 @@ export function authorize<Input>(
   input: Input,
   call: Pick<Call, "name" | "peer">,
 ): Promise<void> | undefined {
-  const checking = checkPermission(context, rule, input, call);
+  const required = rule.permission(input);
+  const isChecked = !context.access.isOff && context.caller !== system && required.kind !== "nothing";
+  const checking = isChecked ? checkPermission(context, rule, input, required, call) : undefined;
   if (rule.namesLock === true) return checking;
-  if (checking !== undefined) return checking.then(() => checkEtcdKeys(context, rule.permission(input)));
-  checkEtcdKeys(context, rule.permission(input));
+  if (checking !== undefined) return checking.then(() => checkEtcdKeys(context, required));
+  checkEtcdKeys(context, required);
   return undefined;
 }
 
@@ -281,11 +283,9 @@ function checkPermission<Input>(
   { access, caller, role }: RequestContext,
   rule: AccessRule<Input>,
   input: Input,
+  required: RequiredPermission,
   { name, peer }: Pick<Call, "name" | "peer">,
 ): Promise<void> | undefined {
-  if (access.isOff || caller === system) return undefined;
-  const required = rule.permission(input);
-  if (required.kind === "nothing") return undefined;
   const check = (): undefined => {
     if (!access.isOff) access.check({ caller, call: name, required, on: rule.auditSubject?.(input) });
   };

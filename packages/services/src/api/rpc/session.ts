@@ -18,7 +18,7 @@ import { type PendingCall, type Pipeline, invalidRequestOperation } from "../pip
 import { SessionResponses } from "./session-responses.ts";
 
 /** How many operations of one session run concurrently. The others wait in its backlog. */
-export const operationsMax = 4_096;
+const operationsMax = 4_096;
 
 /** The session stops reading while the client leaves this many bytes of responses unread. */
 const unreadBytesMax = 4 * 1024 * 1024;

@@ -39,8 +39,8 @@ export function getKey(node: KvContext, key: string, deadline: number): Promise<
   return node.replica().read(registerOfKey(key), deadline);
 }
 
-/** Writes a key unconditionally. `ttlMs` must have been validated. */
-export async function putKey(
+/** Writes a key unconditionally. `ttlMs` must have been validated. Throws at once for an invalid key or value. */
+export function putKey(
   node: KvContext,
   key: string,
   value: Uint8Array,
@@ -50,7 +50,10 @@ export async function putKey(
   const checked = validateAndCopyValue(node, value);
   const change = changeWithTtl(putChange(checked), ttlMs);
   const command = commandWithTtl(putCommand(checked), ttlMs);
-  const applied = await node.replica().change(registerOfKey(key), change, deadline, command);
+  return node.replica().change(registerOfKey(key), change, deadline, command).then(toPutResult);
+}
+
+function toPutResult(applied: Applied<{ readonly created: boolean }>): WriteResult {
   return toWriteResult(applied, applied.output.created);
 }
 
