@@ -75,8 +75,8 @@ export const forwarding: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/encoding/envelope.ts",
-        from: "assert(each.number < entry.number,",
-        to: "assert(each.number <= entry.number,",
+        from: "assert(number < entry.number,",
+        to: "assert(number <= entry.number,",
       },
     ],
     killer: byTest("packages/replica/src/operations/received-batch.test.ts", "a duplicate of a forwarded batch"),

@@ -118,8 +118,8 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/encoding/envelope.ts",
-        from: "if (format !== formatVersion && format !== formatVersion + stampedFlag) return false;",
-        to: "if (hasFlag(format, taggedFlag)) return false;",
+        from: "if (bytes[0] !== formatVersion && bytes[0] !== formatVersion + stampedFlag) return false;",
+        to: "if (hasFlag(bytes[0], taggedFlag)) return false;",
       },
     ],
     killer: byTest("packages/replica/src/encoding/envelope.test.ts", "does not treat such a register as a tombstone"),

@@ -156,12 +156,11 @@ export function checkIfApplied(operation: InDoubtOperation, envelope: Envelope):
  * lowest ballot.
  */
 export function recordApplied(envelope: Envelope, entry: AppliedEntry): Envelope {
-  const entries: AppliedEntry[] = [];
-  for (const each of envelope.entries) {
-    if (each.origin !== entry.origin) entries.push(each);
-    else assert(each.number < entry.number, "operations from one origin must be applied in sequence order (rule R17)");
-  }
-  entries.push(entry);
+  const at = envelope.entries.findIndex(({ origin }) => origin === entry.origin);
+  const number = envelope.entries[at]?.number ?? -1;
+  assert(number < entry.number, "operations from one origin must be applied in sequence order (rule R17)");
+  const isLast = at >= 0 && at === envelope.entries.length - 1;
+  const entries = isLast ? envelope.entries.with(at, entry) : [...envelope.entries.filter((_, i) => i !== at), entry];
   if (entries.length <= originsMax) return { ...envelope, entries };
   const evicted = entries.reduce((lowest, each) => (compareBallots(each.ballot, lowest.ballot) < 0 ? each : lowest));
   return {

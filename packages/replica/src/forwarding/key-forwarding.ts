@@ -114,7 +114,7 @@ export class KeyForwarding {
     if (end.kind !== "chosen") return false;
     if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.recordForwardedRound(owner.member);
     const { results } = end;
-    const answered = operations.filter((_, index) => results[index] !== undefined);
+    const answered = results.includes(undefined) ? operations.filter((_, at) => results[at] !== undefined) : operations;
     removeRoundOperations(queue, answered);
     operations.forEach((operation, index) => {
       const result = results[index];

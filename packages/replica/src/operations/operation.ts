@@ -155,16 +155,12 @@ export function applyOperations(operations: readonly QueuedOperation[], input: O
     const before = doubt ?? { number, lowerBound: ballotBefore(ballot), attempts: [], wasForwarded: false };
     return { kind: "answer", answer, doubt: withAttempt(before, ballot, answer) };
   };
-  const steps: Step[] = [];
   let pending: PendingDecision | undefined;
-  for (const operation of operations) {
-    const step = applyOperation(operation, steps.length);
-    if (step instanceof PendingDecision) {
-      pending = step;
-      break;
-    }
-    steps.push(step);
-  }
+  const results = operations.map((operation, index) => {
+    const step = pending ?? applyOperation(operation, index);
+    return step instanceof PendingDecision ? (pending = step) : step;
+  });
+  const steps = (pending === undefined ? results : results.slice(0, results.indexOf(pending))) as Step[];
   return { envelope, changed: envelope !== found, steps, pending, lastNumber };
 }
 

@@ -82,10 +82,10 @@ export class Pipeline {
     const { access, role } = this.#services;
     const [stated] = source.metadata(etcdKeysKey);
     const allowsEtcdKeys = stated === undefined ? undefined : stated === "true";
-    const needsCaller = rule.needsCaller === true || (allowsEtcdKeys ?? access.mayHaveOlderGateways) || access.hasSeals;
     // A proxying node always reads the credentials, because the voter may learn before it that authentication is
     // enabled.
-    if (access.isOff && !needsCaller && !role.relays) return this.#anonymous;
+    const ignoresCaller = access.isOff && !role.relays && rule.needsCaller !== true && !access.hasSeals;
+    if (ignoresCaller && !(allowsEtcdKeys ?? access.mayHaveOlderGateways)) return this.#anonymous;
     return withCaller(this.#services, access.callerWith({ ...source.credentials(), allowsEtcdKeys }));
   }
 

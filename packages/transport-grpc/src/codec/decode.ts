@@ -124,12 +124,11 @@ function readMessages(reader: WireReader, processes: Processes, messages: Messag
     return;
   }
   checkUint(attempt + bodies.length, "attempt");
-  for (const body of bodies) {
-    messages.push(
-      isRequestBody(body) ? { kind: "question", attempt, body } : { kind: "answer", attempt, process, body },
-    );
-    attempt++;
-  }
+  // The bodies of a run are of one kind.
+  if (bodies[0] !== undefined && isRequestBody(bodies[0]))
+    for (const body of bodies as RequestBody[]) messages.push({ kind: "question", attempt: attempt++, body });
+  else
+    for (const body of bodies as ResponseBody[]) messages.push({ kind: "answer", attempt: attempt++, process, body });
 }
 
 function readBodies(
