@@ -5,4 +5,4 @@ export { ampleMemoryBytes } from "@quorate/services/plan";
 export { limitWorkerMemory, processMemoryBytes } from "./base/memory-limit.ts";
 export { countReceived, discardInput } from "./base/received-bytes.ts";
 export { type HeapProfile, checkHeapSettings, configureHeap } from "./start/memory/heap.ts";
-export { collectUnusedBuffers } from "./start/memory/unused.ts";
+export { collectUnusedBuffers, shrinkWhenIdle } from "./start/memory/unused.ts";

@@ -1,6 +1,12 @@
 import { MetricRegistry, encodeGatewayReport } from "@quorate/node/internal";
 import { waitForPipes } from "@quorate/client/tls";
-import { ampleMemoryBytes, checkHeapSettings, collectUnusedBuffers, processMemoryBytes } from "@quorate/node/memory";
+import {
+  ampleMemoryBytes,
+  checkHeapSettings,
+  collectUnusedBuffers,
+  processMemoryBytes,
+  shrinkWhenIdle,
+} from "@quorate/node/memory";
 import { mapConcurrently } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { collectDefaultMetrics } from "prom-client";
@@ -151,9 +157,10 @@ function gatewaySettingsOf(flags: ServeFlags, budget: MemoryBudget) {
   } satisfies Partial<GatewayOptions>;
 }
 
-/** Schedules garbage collection if memory is small, and warns if it is too small. */
+/** Schedules garbage collection, and warns if memory is too small. */
 function watchMemory(budget: MemoryBudget, log: Logger): void {
   if (budget.totalBytes < ampleMemoryBytes) collectUnusedBuffers(budget.totalBytes / 2);
+  shrinkWhenIdle();
   for (const warning of [checkHeapSettings(gatewayHeapProfile), findMemoryShortage(budget)])
     if (warning !== undefined) log.warn(warning);
 }

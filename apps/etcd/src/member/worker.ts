@@ -1,6 +1,6 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { Entry } from "@quorate/client";
-import { ampleMemoryBytes, collectUnusedBuffers, processMemoryBytes } from "@quorate/node/memory";
+import { ampleMemoryBytes, collectUnusedBuffers, processMemoryBytes, shrinkWhenIdle } from "@quorate/node/memory";
 import { createMembership } from "./membership.ts";
 import type { NodeLog } from "./open-node.ts";
 import { withPeerPort } from "./peer-port.ts";
@@ -38,6 +38,7 @@ port.on("message", (message: ToNode) => {
 
 // Each of the two threads may keep half of the garbage.
 if (processMemoryBytes() < ampleMemoryBytes) collectUnusedBuffers(processMemoryBytes() / 2);
+shrinkWhenIdle();
 
 await runNode(
   { settings, log, signal: stopping.signal },

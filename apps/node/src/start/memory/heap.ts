@@ -24,6 +24,9 @@ const commonFlags = [
   // V8 would discard the shapes of a request's objects after two full collections without such a request, and with
   // them all code that was optimized for it.
   "--retain-maps-for-n-gc=1000",
+  // Seconds after a load has ended, V8's memory reducer would discard those shapes anyway, and the next requests would
+  // cost half as much again. `shrinkWhenIdle` replaces it. Unlike `--no-memory-reducer`, this works after startup.
+  "--memory-reducer-gc-count=0",
   // V8 aborts the process if it discards optimized code while that is in a fast call, such as `Buffer.compare`.
   "--no-turbo-fast-api-calls",
 ];

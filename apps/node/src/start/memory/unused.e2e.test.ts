@@ -25,3 +25,17 @@ it("unreferenced large buffers are collected before they accumulate", async () =
   // The bound covers the allowed garbage, the four live values, and those allocated between two checks.
   expect(Number(stdout)).toBeLessThan(24 * mebibyte);
 });
+
+it("an idle thread shrinks its young generation", async () => {
+  const script = `
+    import { getHeapSpaceStatistics } from "node:v8";
+    import { shrinkWhenIdle } from ${JSON.stringify(new URL("unused.ts", import.meta.url).href)};
+    const youngBytes = () => getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size;
+    for (const kept = []; youngBytes() < ${32 * mebibyte}; ) kept.push({});
+    shrinkWhenIdle(100);
+    const check = setInterval(() => youngBytes() < ${8 * mebibyte} && clearInterval(check), 100);
+  `;
+  const flags = ["--conditions=@quorate/source", "--no-memory-reducer", "--max-semi-space-size=32"];
+  const { code, stderr } = await runCommand(process.execPath, [...flags, "--input-type=module", "--eval", script]);
+  expect(code, stderr).toBe(0);
+});

@@ -46,6 +46,15 @@ export function collectUnusedBuffers(
   if (isSmall) pollAfterReceiving(bytesMax / 2, poll);
 }
 
+/**
+ * Returns this thread's young generation to the kernel when a load has ended. V8 shrinks it only in a collection, which
+ * an idle thread would not need for minutes. A minor one takes about a millisecond then, and keeps the optimized code.
+ */
+export function shrinkWhenIdle(everyMs = 10_000): void {
+  const collect = exposeGc();
+  setInterval(() => collect({ type: "minor" }), everyMs).unref();
+}
+
 /** The flag stays set, because it is shared with other threads that may be about to use it. */
 function exposeGc(): Collect {
   setFlagsFromString("--expose-gc");

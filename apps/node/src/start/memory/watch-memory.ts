@@ -4,7 +4,7 @@ import { memoryLimitBytes, memoryShortageAdvice } from "../../base/memory-limit.
 import { needsSandbox } from "../settings/limits.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { checkHeapSettings, nodeHeapProfile } from "./heap.ts";
-import { collectUnusedBuffers } from "./unused.ts";
+import { collectUnusedBuffers, shrinkWhenIdle } from "./unused.ts";
 
 const mebibyte = 1024 * 1024;
 
@@ -12,6 +12,7 @@ const mebibyte = 1024 * 1024;
 export function watchMemory(options: StartOptions, log: Logger): void {
   const memory = memoryLimitBytes();
   collectUnusedBuffers(memory, undefined, undefined, needsSandbox(options));
+  shrinkWhenIdle();
   const warning = checkHeapSettings(nodeHeapProfile);
   if (warning !== undefined) log.warn(warning);
   const { valueBytesMax } = options;
