@@ -63,7 +63,7 @@ export const levels: readonly Mutant[] = [
     name: "change-before-raise",
     rule: "R26",
     breaks: "a node writes a key while the cluster is below the oldest served level",
-    rewrites: [{ file: replica, from: "if (core.levelGate.isClosed) await core.levelGate.wait(deadline);", to: "" }],
+    rewrites: [{ file: replica, from: "!core.heldWrites.delays(key)", to: "true" }],
     killer: byTest(migrationTest, "a change waits"),
   },
   {
@@ -73,8 +73,8 @@ export const levels: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/configuration/level-gate.ts",
-        from: " || options.currentConfiguration.role === undefined",
-        to: "",
+        from: "heldWrites.refuse(this);",
+        to: "return;",
       },
     ],
     killer: byTest(migrationTest, "as soon as its node is removed"),
@@ -84,6 +84,11 @@ export const levels: readonly Mutant[] = [
     rule: "R26",
     breaks: "a node commits a transaction while the cluster is below the oldest served level",
     rewrites: [
+      {
+        file: replica,
+        from: "heldWrites.run(sorted, deadline, start)",
+        to: "start()",
+      },
       {
         file: "packages/replica/src/transactions/transactions.ts",
         from: "if (this.#options.levelGate.isClosed)",
@@ -105,9 +110,9 @@ export const levels: readonly Mutant[] = [
     breaks: "a write runs at its deadline although the level was not raised",
     rewrites: [
       {
-        file: "packages/replica/src/configuration/level-gate.ts",
-        from: "if (this.isClosed) throw this.#timeoutError();",
-        to: "",
+        file: "packages/primitives/src/hold-queue.ts",
+        from: "if (hold.refusal === undefined) this.#lift(waiter, hold);",
+        to: "this.#lift(waiter, hold);",
       },
     ],
     killer: byTest(migrationTest, "a change waits"),

@@ -157,14 +157,14 @@ export const listSnapshots: readonly Mutant[] = [
     name: "writes-never-pause",
     rule: "L6",
     breaks: "transactions ignore a pause, so a list of a busy range never ends",
-    rewrites: [inFile("pauses", "if (pauses.length === 0) return undefined;", "return undefined;")],
+    rewrites: [inFile("pauses", "heldWrites.add(pause);", "heldWrites.end(pause);")],
     killer: byPause("never quiet"),
   },
   {
     name: "pause-of-all-keys",
     rule: "L6",
     breaks: "a pause delays writes outside its range",
-    rewrites: [inFile("pauses", "keys.some((key) => isInRange(key, range))", "true")],
+    rewrites: [inFile("pauses", "isInRange(key, range)", "true")],
     killer: byPause("neither reads nor other writes"),
   },
   {

@@ -86,9 +86,9 @@ export const tickets: readonly Mutant[] = [
     breaks: "the writes that wait for an intent start out of order",
     rewrites: [
       {
-        file: "packages/services/src/store/writes/delayed-writes.ts",
-        from: "of queue.starts)",
-        to: "of queue.starts.toReversed())",
+        file: "packages/primitives/src/hold-queue.ts",
+        from: "if (ahead?.isPassing === false) passing.add(ahead);",
+        to: "line.unshift(...line.splice(line.indexOf(waiter), 1));",
       },
     ],
     killer: byTest("packages/services/src/store/writes/delayed-writes.test.ts", "in order"),

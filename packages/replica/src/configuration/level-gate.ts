@@ -1,67 +1,50 @@
 import { levelOf, oldestServedLevel } from "@quorate/membership";
 import { isOutdated } from "@quorate/membership/internal";
-import { waitForCallback } from "@quorate/primitives";
+import type { Hold, HoldQueue } from "@quorate/primitives";
 import { type OperationError, notAppliedError } from "../api/error.ts";
-import type { Clock } from "../api/ports.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
 
 export interface LevelGateOptions {
-  readonly clock: Clock;
   readonly currentConfiguration: Pick<CurrentConfiguration, "configuration" | "role" | "onAdopted">;
-  readonly waitingMax: number;
+  readonly heldWrites: HoldQueue;
 }
 
 /** Holds this node's writes while the cluster is below `oldestServedLevel` (R26). */
-export class LevelGate {
+export class LevelGate implements Hold {
   readonly #options: LevelGateOptions;
-  readonly #waiters = new Set<() => void>();
-  #isStopped = false;
 
   constructor(options: LevelGateOptions) {
     this.#options = options;
-    options.currentConfiguration.onAdopted(() => {
+    const { currentConfiguration, heldWrites } = options;
+    const update = (): void => {
+      if (isOutdated(currentConfiguration.configuration)) heldWrites.add(this);
+      else heldWrites.end(this);
       // A removed node never learns of the raise.
-      if (!this.isClosed || options.currentConfiguration.role === undefined) this.#wakeAll();
-    });
+      if (currentConfiguration.role === undefined) heldWrites.refuse(this);
+    };
+    currentConfiguration.onAdopted(update);
+    update();
   }
 
   get isClosed(): boolean {
     return isOutdated(this.#options.currentConfiguration.configuration);
   }
 
-  /** The number of waiting operations. */
-  get pending(): number {
-    return this.#waiters.size;
+  covers(): boolean {
+    return this.isClosed;
   }
 
-  /** Resolves when the level is raised. Rejects as not applied at the deadline, or if this node stops or is removed. */
-  async wait(deadline: number): Promise<void> {
-    const { clock, waitingMax } = this.#options;
-    if (this.pending >= waitingMax) {
-      const detail = `too many operations wait for format level ${oldestServedLevel} (limit ${waitingMax}); try again`;
-      throw notAppliedError("OVERLOADED", detail);
-    }
-    await waitForCallback<void>(clock, deadline - clock.now(), (wake) => {
-      this.#waiters.add(wake);
-      return () => this.#waiters.delete(wake);
-    });
-    if (this.#isStopped) throw notAppliedError("NOT_READY", "this node is stopping");
-    if (this.isClosed && this.#options.currentConfiguration.role === undefined)
-      throw notAppliedError("NOT_A_MEMBER", "this node was removed from the cluster; use another member");
-    if (this.isClosed) throw this.#timeoutError();
+  /** Starts work that no other hold delays. Rejects as not applied at the deadline, or if this node stops or is removed. */
+  run<Result>(deadline: number, start: () => Promise<Result>): Promise<Result> {
+    return this.#options.heldWrites.run([], deadline, start, this.isClosed ? [this] : []);
   }
 
-  stop(): void {
-    this.#isStopped = true;
-    this.#wakeAll();
-  }
-
-  #wakeAll(): void {
-    for (const wake of this.#waiters) wake();
-  }
-
-  #timeoutError(): OperationError {
-    const { configuration } = this.#options.currentConfiguration;
+  refusal(isFull: boolean): OperationError {
+    const { configuration, role } = this.#options.currentConfiguration;
+    if (isFull)
+      return notAppliedError("OVERLOADED", `too many operations wait for format level ${oldestServedLevel}; try again`);
+    if (role === undefined)
+      return notAppliedError("NOT_A_MEMBER", "this node was removed from the cluster; use another member");
     const level = configuration === undefined ? 1 : levelOf(configuration);
     const when =
       configuration?.kind === "joint"

@@ -12,7 +12,7 @@ export interface TombstoneCollectorOptions
   extends Pick<Dependencies, "clock" | "currentConfiguration" | "phases" | "onFatal"> {
   readonly proposer: Pick<Proposer, "rewrite">;
   readonly tombstones: Tombstones;
-  readonly pauses: Pick<Pauses, "admit">;
+  readonly pauses: Pick<Pauses, "wait">;
   readonly settleMs: number;
   /** Called when a tombstone cannot be collected for a reason that concerns only its key. */
   readonly onSkipped: (key: string) => void;
@@ -122,8 +122,7 @@ export class TombstoneCollector {
     const keys = page.map(({ key }) => key);
     this.#isSettling = true;
     // Accepting a tombstone again would keep a list waiting like any other write (L6).
-    const pause = pauses.admit(keys, Number.POSITIVE_INFINITY);
-    if (pause !== undefined) await pause;
+    await pauses.wait(keys);
     const { configuration } = currentConfiguration.context();
     const wasBlocked = this.#blockage !== undefined;
     const outcomes = await proposer.rewrite(keys, { needsAllMembers: true, isWanted: isTombstone });

@@ -1,4 +1,4 @@
-import { Timer } from "@quorate/primitives";
+import { type HeldWrite, type Hold, type HoldQueue, Timer } from "@quorate/primitives";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { PauseBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
@@ -9,10 +9,10 @@ import { overlaps } from "../list/key-ranges.ts";
 export interface PausesOptions
   extends Pick<Dependencies, "self" | "process" | "clock" | "currentConfiguration" | "observe"> {
   readonly exchange: Pick<Dependencies["exchange"], "notify">;
-  readonly limits: Pick<Dependencies["limits"], "pendingOperationsMax">;
+  readonly heldWrites: HoldQueue;
 }
 
-interface Pause {
+interface Pause extends Hold {
   readonly process: ProposerId;
   readonly range: KeyRange;
   readonly sinceMs: number;
@@ -20,11 +20,6 @@ interface Pause {
   untilMs: number;
   /** Whether its sender has ended it, so that a delayed renewal is ignored. */
   isEnded: boolean;
-}
-
-interface Waiter {
-  readonly pauses: readonly Pause[];
-  readonly release: () => void;
 }
 
 /** A range rests this many times as long as it was paused. */
@@ -43,12 +38,6 @@ export class Pauses {
   /** The pauses that are in force or resting, by process and id. */
   readonly #pauses = new Map<string, Pause>();
   readonly #timer: Timer;
-  /** As of the last review, so that no write overtakes those that a late timer has not released yet. */
-  #inForce: readonly Pause[] = [];
-  /** In the order of arrival. */
-  #waiters: Waiter[] = [];
-  /** When the first waiter has used half of its time. */
-  #releaseAtMs: number = Number.POSITIVE_INFINITY;
   #lastId = 0;
 
   constructor(options: PausesOptions) {
@@ -56,30 +45,10 @@ export class Pauses {
     this.#timer = new Timer(options.clock, () => this.#review());
   }
 
-  /** The number of waiting writes. */
-  get pending(): number {
-    return this.#waiters.length;
-  }
-
-  /** Returns undefined if a write to these keys may start, and otherwise resolves when it may. */
-  admit(keys: readonly string[], deadline: number): Promise<void> | undefined {
-    if (this.#inForce.length === 0) return undefined;
-    const { clock, limits, observe } = this.#options;
-    const pauses = this.#inForce.filter(({ range }) => keys.some((key) => isInRange(key, range)));
-    if (pauses.length === 0) return undefined;
-    return new Promise((resolve) => {
-      const sinceMs = clock.now();
-      const release = (): void => {
-        const [durationMs, timeoutMs] = [clock.now() - sinceMs, deadline - sinceMs];
-        observe({ kind: "write-paused", keys, processes: pauses.map(({ process }) => process), durationMs, timeoutMs });
-        resolve();
-      };
-      this.#waiters.push({ pauses, release });
-      const isFull = this.#waiters.length >= limits.pendingOperationsMax;
-      this.#releaseAtMs = Math.min(this.#releaseAtMs, isFull ? 0 : (sinceMs + deadline) / 2);
-      this.#timer.fireBy(this.#releaseAtMs);
-      if (isFull) this.#review();
-    });
+  /** Resolves when the pauses that are now in force on these keys have ended. No write waits behind the caller. */
+  wait(keys: readonly string[]): Promise<void> {
+    const { heldWrites } = this.#options;
+    return heldWrites.run([], Infinity, () => Promise.resolve(), heldWrites.holdsOn(keys).filter(isPause));
   }
 
   /** Returns when the rests that overlap a range will have ended, or will have lasted for this share of their time. */
@@ -105,11 +74,8 @@ export class Pauses {
     this.#apply(body);
   }
 
-  /** Lets all waiting writes continue. */
   stop(): void {
     this.#timer.stop();
-    this.#inForce = [];
-    for (const { release } of this.#waiters.splice(0)) release();
   }
 
   #send(body: PauseBody, except: StoreId | undefined): void {
@@ -124,29 +90,36 @@ export class Pauses {
     const [name, nowMs] = [`${process} ${id}`, this.#options.clock.now()];
     const known = this.#pauses.get(name);
     if (known === undefined ? this.#pauses.size >= pausesMax : known.isEnded) return;
-    const pause = known ?? { process, range: { from, end }, sinceMs: nowMs, untilMs: nowMs, isEnded: false };
+    const range = { from, end };
+    const hold = { covers: (key: string) => isInRange(key, range), onWaited: this.#report };
+    const pause = known ?? { ...hold, process, range, sinceMs: nowMs, untilMs: nowMs, isEnded: false };
     pause.isEnded = ttlMs === 0;
     pause.untilMs = pause.isEnded ? Math.min(pause.untilMs, nowMs) : nowMs + Math.min(ttlMs, ttlMsMax);
     this.#pauses.set(name, pause);
     this.#review();
   }
 
-  /** Releases the writes whose pauses are over, in their order, and forgets the pauses that have rested. */
+  /** Makes the holds match the pauses, and forgets the pauses that have rested. */
   #review(): void {
-    const nowMs = this.#options.clock.now();
-    const [waiters, releasesAll] = [this.#waiters, nowMs >= this.#releaseAtMs];
-    this.#waiters = [];
-    for (const waiter of waiters) {
-      if (!releasesAll && waiter.pauses.some(({ untilMs }) => untilMs > nowMs)) this.#waiters.push(waiter);
-      else waiter.release();
-    }
-    if (this.#waiters.length === 0) this.#releaseAtMs = Number.POSITIVE_INFINITY;
-    this.#inForce = [...this.#pauses.values()].filter(({ untilMs }) => untilMs > nowMs);
+    const [{ heldWrites }, nowMs] = [this.#options, this.#options.clock.now()];
     for (const [name, pause] of this.#pauses) {
+      if (pause.untilMs > nowMs) heldWrites.add(pause);
+      else heldWrites.end(pause);
       if (restEndOf(pause) <= nowMs) this.#pauses.delete(name);
-      else this.#timer.fireBy(Math.min(this.#releaseAtMs, pause.untilMs > nowMs ? pause.untilMs : restEndOf(pause)));
+      else this.#timer.fireBy(pause.untilMs > nowMs ? pause.untilMs : restEndOf(pause));
     }
   }
+
+  readonly #report = ({ keys, holds, sinceMs, deadline }: HeldWrite): void => {
+    const { clock, observe } = this.#options;
+    const times = { durationMs: clock.now() - sinceMs, timeoutMs: deadline - sinceMs };
+    const processes = holds.filter(isPause).map(({ process }) => process);
+    if (keys.length > 0) observe({ kind: "write-paused", keys, processes, ...times });
+  };
+}
+
+function isPause(hold: Hold): hold is Pause {
+  return "range" in hold;
 }
 
 function restEndOf({ sinceMs, untilMs }: Pause, share = 1): number {
