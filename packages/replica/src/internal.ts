@@ -46,11 +46,10 @@ export { type ChangeReport, reportChanges, runningProgress } from "./admin/resul
 export type { Change } from "./api/change.ts";
 export { LostDataError } from "./api/error.ts";
 export type { ResponseBody, ConditionalAcceptBody, ControlBody, FencedBody } from "./api/frame.ts";
-export { placementTuning } from "./api/placement.ts";
+export { tuning } from "./api/tuning.ts";
 export { isRequestBody } from "./api/ports.ts";
 export { snapshotFailpoints } from "./backup/snapshot-coordinator.ts";
 export { RegisterCache } from "./cache/register-cache.ts";
-export { ChurnMap } from "./encoding/churn-map.ts";
 export { decodeConfiguration, encodeConfiguration } from "./encoding/configuration-codec.ts";
 export type { DurableState } from "./encoding/durable-state.ts";
 export {

@@ -1,3 +1,4 @@
+import { ChurnMap } from "@quorate/primitives";
 import {
   type Ballot,
   type RecordSummary,
@@ -7,7 +8,6 @@ import {
   sameBallot,
 } from "@quorate/synod";
 import type { StoreBatch } from "../api/ports.ts";
-import { ChurnMap } from "../encoding/churn-map.ts";
 import { encodeRecord, recordName } from "../encoding/transaction-record.ts";
 
 interface Entry {

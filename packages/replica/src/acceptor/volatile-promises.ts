@@ -1,6 +1,6 @@
+import { ChurnMap } from "@quorate/primitives";
 import { type Ballot, compareBallots, maxBallot, zeroBallot } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
-import { ChurnMap } from "../encoding/churn-map.ts";
 
 /**
  * The number of ballot counters by which the ceiling is raised ahead of use. After a restart, repair needs a Paxos round

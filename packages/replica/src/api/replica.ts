@@ -502,7 +502,7 @@ export interface ReplicaInternals {
     deadline: number,
     isWanted?: (contents: Contents) => boolean,
   ): Promise<Contents | undefined>;
-  /** Whether phases time out because too many members are silent. It only explains why requests wait. */
+  /** Whether phases time out because too many members are silent. It only explains waits and reports health. */
   hasLostQuorum(): boolean;
   /** Orders writes behind the read-modify-writes that they would starve. */
   readonly intents: Intents;

@@ -1,10 +1,9 @@
 import { roleIn } from "@quorate/membership";
-import { Timer } from "@quorate/primitives";
+import { ChurnMap, Timer } from "@quorate/primitives";
 import { type Ballot, type StoreId, assert, ballotBefore, compareBallots, maxBallot, sameBallot } from "@quorate/synod";
 import { batchMax } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
 import type { ResponseBody, ForwardReply } from "../api/frame.ts";
-import { ChurnMap } from "../encoding/churn-map.ts";
 import { isTombstone } from "../encoding/envelope.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";

@@ -1,13 +1,13 @@
 import { type Member, roleIn } from "@quorate/membership";
 import { findMember } from "@quorate/membership/internal";
-import { BoundedMap, Timer, waitForCallback } from "@quorate/primitives";
+import { ChurnMap, BoundedMap, Timer, waitForCallback } from "@quorate/primitives";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { ChangeAssessor } from "../api/change-assessor.ts";
 import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
 import type { PeerChannel, PeerChannelHandler } from "../api/peer-channel.ts";
-import { type Placement, placementTuning } from "../api/placement.ts";
+import type { Placement } from "../api/placement.ts";
+import { tuning } from "../api/tuning.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
-import { ChurnMap } from "../encoding/churn-map.ts";
 import { peersMax } from "../peers/peers.ts";
 import type { Distances } from "../placement/distances.ts";
 import type { NodePlacement } from "../placement/placement.ts";
@@ -29,7 +29,7 @@ interface Wait {
   readonly end: (response: Uint8Array | undefined) => void;
 }
 
-const { timeoutMsMin, timeoutMsMax, timeoutFactor, windowMsMin, windowPhases, waitFraction } = placementTuning;
+const { timeoutMsMin, timeoutMsMax, timeoutFactor, windowMsMin, windowPhases, waitFraction } = tuning;
 
 /** All waits share one timer with this period. A coordinator that has sent no frame for as long is probed. */
 const checkMs = timeoutMsMin;

@@ -1,8 +1,8 @@
 import type { StoreId } from "@quorate/synod";
-import { placementTuning } from "../api/placement.ts";
+import { tuning } from "../api/tuning.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
-const { timeoutMsMin, timeoutMsMax, timeoutFactor, slowFactor, bytesPerMs, transferMsMax } = placementTuning;
+const { timeoutMsMin, timeoutMsMax, timeoutFactor, slowFactor, bytesPerMs, transferMsMax } = tuning;
 
 export interface ForwardTimeouts {
   /** The timeout if the receiving node sends no messages at all. */

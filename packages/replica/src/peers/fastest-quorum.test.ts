@@ -1,7 +1,7 @@
 import { zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ResponseBody } from "../api/frame.ts";
-import { placementTuning } from "../api/placement.ts";
+import { tuning } from "../api/tuning.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
 
 const absent: ResponseBody = { kind: "observed", accepted: zeroBallot, value: undefined };
@@ -36,12 +36,12 @@ describe("reads from the fastest quorum", () => {
   it("ask the member that replied first, and all again after an interval", async () => {
     expect(await readFromC()).toEqual([node.b.store, node.c.store]);
     expect(await readFromC()).toEqual([node.c.store]);
-    await node.clock.advance(placementTuning.refreshMs);
+    await node.clock.advance(tuning.refreshMs);
     expect(await readFromC()).toEqual([node.b.store, node.c.store]);
   });
 
   it("ask all members while the first reply is slow", async () => {
-    await readFromC(placementTuning.nearMs + 1);
+    await readFromC(tuning.nearMs + 1);
     expect(await readFromC()).toEqual([node.b.store, node.c.store]);
   });
 

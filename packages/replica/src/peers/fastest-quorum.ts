@@ -1,11 +1,11 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
-import { placementTuning } from "../api/placement.ts";
+import { tuning } from "../api/tuning.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Peers } from "./peers.ts";
 import type { Hedge, InTime, QuorumContext } from "./phase.ts";
 import type { Phases, ReadOptions, ReadResult } from "./phases.ts";
 
-const { nearMs, refreshMs } = placementTuning;
+const { nearMs, refreshMs } = tuning;
 
 export interface FastestQuorumOptions {
   readonly clock: Pick<Clock, "now">;

@@ -1,4 +1,4 @@
-import { BoundedMap, MultiMap, Timer } from "@quorate/primitives";
+import { ChurnMap, BoundedMap, MultiMap, Timer } from "@quorate/primitives";
 import {
   type AcceptVerdict,
   type Accepted,
@@ -35,7 +35,6 @@ import {
   sameBallot,
 } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
-import { ChurnMap } from "../encoding/churn-map.ts";
 import { ConditionalDelivery } from "./conditional-delivery.ts";
 import type { OnPageResponse } from "./attempts.ts";
 import type { Exchange, OnResponse, RequestPage } from "./exchange.ts";

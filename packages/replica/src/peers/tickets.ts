@@ -6,14 +6,14 @@ import { type TicketTable, hashKeys, ticketMsMax } from "../acceptor/ticket-tabl
 import { requiredKeysOf } from "../acceptor/vote.ts";
 import type { FencedBody } from "../api/frame.ts";
 import type { Intent, Intents } from "../api/intents.ts";
-import { placementTuning } from "../api/placement.ts";
+import { tuning } from "../api/tuning.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Ticket } from "../operations/ticket.ts";
 import type { Exchange } from "./exchange.ts";
 import type { Peers } from "./peers.ts";
 import type { QuorumContext } from "./phase.ts";
 
-const { timeoutMsMin, timeoutFactor, slowFactor } = placementTuning;
+const { timeoutMsMin, timeoutFactor, slowFactor } = tuning;
 
 /** A ticket that has collected more keys than this starts over with those of its current attempt. */
 const keysMax = 4_096;

@@ -1,10 +1,10 @@
 import { dataQuorum, votersOf } from "@quorate/membership";
 import { type StoreId, majority } from "@quorate/synod";
-import { placementTuning } from "../api/placement.ts";
+import { tuning } from "../api/tuning.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
-const { nearMs, slowFactor, windowMsMin } = placementTuning;
+const { nearMs, slowFactor, windowMsMin } = tuning;
 
 /** Requests a member's {@link Report}. The replica serves it, not the channel's handler. */
 const distanceRequest = encodeText("\u0000quorate/quorum-distance");

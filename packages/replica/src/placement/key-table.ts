@@ -1,9 +1,10 @@
 import { keyWeight } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
-import { type KeySharing, placementTuning } from "../api/placement.ts";
+import type { KeySharing } from "../api/placement.ts";
+import { tuning } from "../api/tuning.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
 
-const { keysMax, takeoverStreak, sharedTakeoverStreak } = placementTuning;
+const { keysMax, takeoverStreak, sharedTakeoverStreak } = tuning;
 
 /** The current time, and the durations with which the age of an observation is compared. */
 export interface Timing {

@@ -1,4 +1,4 @@
-import type { ChurnMap } from "../encoding/churn-map.ts";
+import type { ChurnMap } from "@quorate/primitives";
 import { hasWork } from "../operations/key-queue.ts";
 import { type ActiveKey, type WaitingClaim, createActiveKey, isClaimed } from "./active-key.ts";
 

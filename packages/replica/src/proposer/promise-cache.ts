@@ -1,8 +1,8 @@
 import type { ConfigurationId } from "@quorate/membership";
+import { ChurnMap } from "@quorate/primitives";
 import { type Ballot, type ProposerId, type Register, compareBallots, sameBallot } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
-import { ChurnMap } from "../encoding/churn-map.ts";
 
 /** A promise that a quorum confirmed for a key's next round, with the encoded value chosen in the previous round. */
 export interface CachedPromise {

@@ -1,8 +1,8 @@
 import { isQuorum } from "@quorate/synod";
-import { placementTuning } from "../api/placement.ts";
+import { tuning } from "../api/tuning.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
-const { refreshMs, timeoutFactor, slowFactor } = placementTuning;
+const { refreshMs, timeoutFactor, slowFactor } = tuning;
 
 export type QuorumContactOptions = Pick<
   Dependencies,

@@ -1,4 +1,4 @@
-import { ChurnMap } from "../encoding/churn-map.ts";
+import { ChurnMap } from "@quorate/primitives";
 
 /** A transaction that waits for its keys. */
 export interface Waiter {

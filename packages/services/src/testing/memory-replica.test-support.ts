@@ -15,7 +15,7 @@ import {
   defaultReplicaLimits,
   openReplica,
 } from "@quorate/replica";
-import { placementTuning } from "@quorate/replica/internal";
+import { tuning } from "@quorate/replica/internal";
 import { type MemoryDisk, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { onTestFinished } from "vitest";
 import { actorIndexer } from "../actors/create-actors.ts";
@@ -69,7 +69,7 @@ await bootstrapped.close();
 function createLoneChannel(): PeerChannel {
   return {
     placement: {
-      windowMs: placementTuning.windowMsMin,
+      windowMs: tuning.windowMsMin,
       transactionMs: 0,
       preferred: () => initialStatus.store,
       isContended: () => false,

@@ -1,4 +1,4 @@
-import { placementTuning } from "@quorate/replica/internal";
+import { tuning } from "@quorate/replica/internal";
 import { askOtherVoters, decodeJson, encodeJson, encodeTagged, peerProtocol } from "../../store/base/commands.ts";
 import { phaseLatencyMs } from "../../store/base/context.ts";
 import type { EffectContext } from "./context.ts";
@@ -8,7 +8,7 @@ import { admitAndReadEffects } from "./store.ts";
 // A node whose store missed a write does not know its effects, and may be the only one with a worker. The nodes that
 // know them therefore announce the effects that stay unclaimed (R34). An announcement only prompts a read.
 
-const { windowMsMin, transactionPhases, waitFraction } = placementTuning;
+const { windowMsMin, transactionPhases, waitFraction } = tuning;
 
 type Announced = readonly (readonly [register: string, topic: string])[];
 

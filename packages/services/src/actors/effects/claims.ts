@@ -1,4 +1,4 @@
-import { placementTuning } from "@quorate/replica/internal";
+import { tuning } from "@quorate/replica/internal";
 import { clusterTime } from "../../store/base/cluster-time.ts";
 import { phaseLatencyMs, requestDeadline } from "../../store/base/context.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
@@ -55,7 +55,7 @@ export const inputBytesMax: number = 1024 * 1024;
 const nearClaimMs = 2_000;
 
 function claimDeadline(node: EffectContext): number {
-  const claimMs = Math.max(nearClaimMs, placementTuning.transactionPhases * phaseLatencyMs(node));
+  const claimMs = Math.max(nearClaimMs, tuning.transactionPhases * phaseLatencyMs(node));
   return node.clock.now() + Math.min(claimMs, node.requestTimeoutMs);
 }
 

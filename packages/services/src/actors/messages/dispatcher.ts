@@ -1,6 +1,6 @@
 import { MultiMap, backoffMs } from "@quorate/primitives";
 import type { Clock, Current } from "@quorate/replica";
-import { placementTuning } from "@quorate/replica/internal";
+import { tuning } from "@quorate/replica/internal";
 import { smallBytes } from "../../store/admission/cost.ts";
 import { localIndex, phaseLatencyMs } from "../../store/base/context.ts";
 import { peerProtocol } from "../../store/base/commands.ts";
@@ -37,7 +37,7 @@ const inquiryFraction = 0.25;
 /** The longest interval between two such checks. */
 const inquiryMsMax = 5_000;
 
-const { refreshMs, transactionPhases } = placementTuning;
+const { refreshMs, transactionPhases } = tuning;
 
 /** A deadlock that has lasted this long, although outboxes may exceed their limit, is resolved by failing messages. */
 const deadlockMs = 5_000;

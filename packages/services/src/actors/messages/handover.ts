@@ -1,10 +1,10 @@
 import { BoundedMap } from "@quorate/primitives";
-import { placementTuning } from "@quorate/replica/internal";
+import { tuning } from "@quorate/replica/internal";
 import { askOtherVoters, decodeJson, encodeCommand, encodeTagged, peerProtocol } from "../../store/base/commands.ts";
 import { type BaseContext, phaseLatencyMs } from "../../store/base/context.ts";
 import type { Route, Routes } from "./routes.ts";
 
-const { keysMax, refreshMs, waitFraction, windowMsMin, timeoutFactor } = placementTuning;
+const { keysMax, refreshMs, waitFraction, windowMsMin, timeoutFactor } = tuning;
 
 /**
  * Hands the message deliveries of a contended register over to the coordinator of contended transactions (R23), which

@@ -1,6 +1,6 @@
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import type { Clock, Intent, Intents } from "@quorate/replica";
-import { placementTuning } from "@quorate/replica/internal";
+import { tuning } from "@quorate/replica/internal";
 import { waitAmong } from "../base/waiters.ts";
 
 /** Identifies the attempts of one read-modify-write. */
@@ -30,7 +30,7 @@ interface Priority {
   readonly waiters: Set<(isReleased: true) => void>;
 }
 
-const { windowMsMin, windowPhases, waitFraction, slowFactor, transactionPhases } = placementTuning;
+const { windowMsMin, windowPhases, waitFraction, slowFactor, transactionPhases } = tuning;
 
 /** The maximum number of priorities. Further retries run without one. */
 const prioritiesMax = 4_096;
@@ -142,7 +142,7 @@ export class RetryPriorities {
 
   async #repeatDuring<Result>(task: Promise<Result>, intervalMs: number, action: () => void): Promise<Result> {
     const schedule = (): (() => void) =>
-      this.#clock.after(Math.max(placementTuning.timeoutMsMin, Math.ceil(intervalMs)), () => {
+      this.#clock.after(Math.max(tuning.timeoutMsMin, Math.ceil(intervalMs)), () => {
         action();
         cancel = schedule();
       });

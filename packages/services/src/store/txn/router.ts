@@ -1,7 +1,7 @@
 import { unknownOutcomeAdvice } from "@quorate/primitives";
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { OperationError } from "@quorate/replica";
-import { placementTuning } from "@quorate/replica/internal";
+import { tuning } from "@quorate/replica/internal";
 import type { StoreId } from "@quorate/synod";
 import { type BaseContext, phaseLatencyMs } from "../base/context.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
@@ -56,7 +56,7 @@ const windowMax = 128;
 /** A larger transaction is not forwarded, so that it does not delay other messages. */
 const requestBytesMax = 65_536;
 
-const { transactionPhases, waitFraction, windowMsMin, windowPhases } = placementTuning;
+const { transactionPhases, waitFraction, windowMsMin, windowPhases } = tuning;
 
 /**
  * Sends transactions to the owner of their registers, the coordinator, where they commit in groups and on cached
