@@ -43,7 +43,7 @@ describe.each([
     return checkInstallation(test, { binaries: [binaries], node: "node", packages: [program] });
   });
 
-  it("its READMEs have no dead link", () => {
+  it("no README has a dead link", () => {
     const pages = "{.,packed/program,packed/program/node_modules/@quorate/*}/README.md";
     expect(findDeadLinks(join(cwd, modules, "quorate"), pages)).toEqual([]);
   });

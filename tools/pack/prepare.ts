@@ -34,7 +34,7 @@ function prepareToBePacked(): void {
   );
   // npm would read every package of the build tools.
   rmSync(join(root, "node_modules"), { recursive: true });
-  console.error("built; npm now copies the files into place");
+  console.error("built; npm now copies the files into place, and prints nothing until it is done");
 }
 
 // npm runs `prepare` twice in its temporary clone: after installing the clone's dependencies, and before packing it.

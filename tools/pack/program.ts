@@ -3,16 +3,26 @@ import { join, posix } from "node:path";
 import { captureOutput } from "../run.ts";
 import { type Manifest, root, workspacePackages } from "../workspace.ts";
 
-/** Extracts a package tarball into a folder, and returns its manifest. */
-export async function extractPackage(tarball: string, folder: string): Promise<Manifest> {
+/** What our packages do not need to run. It is most of their files, and npm's time to install grows with their number. */
+const ownExtras = ["src", "*.d.ts", "*.map", "README.md"];
+/** The same for the folders of other packages. pnpm keeps its own links in `node_modules`. */
+const otherExtras = /^(node_modules|\.github|benchmarks?|docs|examples|tests?)$/;
+
+/** Extracts a package tarball into a folder, except for what matches a pattern, and returns its manifest. */
+export async function extractPackage(
+  tarball: string,
+  folder: string,
+  except: readonly string[] = [],
+): Promise<Manifest> {
   mkdirSync(folder, { recursive: true });
-  await captureOutput("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
+  const exclusions = except.map((pattern) => `--exclude=${pattern}`);
+  await captureOutput("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1", ...exclusions]);
   return readManifestIn(folder);
 }
 
 /** Unpacks the program's tarball into a folder and adds its dependencies, as the lockfile pins them. */
 export async function unpackProgram(tarball: string, folder: string): Promise<void> {
-  const manifest = await extractPackage(tarball, folder);
+  const manifest = await extractPackage(tarball, folder, ownExtras);
   const modules = join(folder, "node_modules");
   for (const name of Object.keys(manifest.dependencies ?? {})) {
     if (!existsSync(join(modules, name))) copyPackage(findInWorkspace(name), name, modules, modules);
@@ -61,13 +71,11 @@ function copyPackage(path: string, name: string, common: string, own: string): v
   }
 }
 
-/**
- * Whether a file is copied. pnpm's own links, binaries for other platforms, type declarations and source maps are not.
- */
+/** Whether a file is copied. Extras, binaries for other platforms, type declarations and source maps are not. */
 function shouldCopy(file: string, path: string): boolean {
-  const [, folder, platform] = /^\/([^/]+)(?:\/([^/]+))?/.exec(file.slice(path.length)) ?? [];
+  const [, folder = "", platform] = /^\/([^/]+)(?:\/([^/]+))?/.exec(file.slice(path.length)) ?? [];
   if (folder === "prebuilds") return platform === undefined || platform === `${process.platform}-${process.arch}`;
-  return folder !== "node_modules" && !/\.(d\.[cm]?ts|map)$/.test(file);
+  return !otherExtras.test(folder) && !/\.(d\.[cm]?ts|map)$/.test(file);
 }
 
 function readManifestIn(folder: string): Manifest {
