@@ -141,12 +141,17 @@ export class HoldQueue {
 
   #pass(last: Waiter): void {
     const passing = new Set([last]);
+    // Each line is searched once, from its end, because the writes of a busy key pass together.
+    const positions = new Map<string, number>();
     for (const waiter of passing) {
       waiter.isPassing = true;
       for (const hold of waiter.remaining) if (hold.refusal === undefined) this.#lift(waiter, hold);
       for (const key of waiter.keys) {
         const line = this.#byKey.get(key) as Waiter[];
-        const ahead = line[line.lastIndexOf(waiter) - 1];
+        const from = positions.get(key) ?? -1;
+        const at = line[from] === waiter ? from : line.lastIndexOf(waiter);
+        const ahead = line[at - 1];
+        positions.set(key, at - 1);
         if (ahead?.isPassing === false) passing.add(ahead);
       }
     }

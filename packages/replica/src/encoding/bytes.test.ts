@@ -71,3 +71,7 @@ describe("byte arrays in a binary record", () => {
     expect([...record]).toEqual([1, 9]);
   });
 });
+
+it("rejects a number that is not in its shortest form, whose second byte would be read as the next field", () => {
+  expect(() => new ByteReader(Uint8Array.of(0x81, 0, 0, 0)).number()).toThrow("malformed record");
+});

@@ -1,7 +1,7 @@
 import { type Ballot, type ProposerId, assert, isBallot } from "@quorate/synod";
 import { copyOf } from "./slab.ts";
 import { decodeText, encodeText } from "./text.ts";
-import { readVarint, varintLength, writeVarint } from "@quorate/varint";
+import { readShortestVarint, varintLength, writeVarint } from "@quorate/varint";
 
 /** The maximum length of a string whose length prefix is one byte. If it is ASCII, it is written without an encoder. */
 const shortTextMax = 0x7f;
@@ -123,7 +123,7 @@ export class ByteReader {
       this.#offset++;
       return first;
     }
-    const value = readVarint(this.#buffer, this.#offset, this.#buffer.length);
+    const value = readShortestVarint(this.#buffer, this.#offset, this.#buffer.length);
     assert(value >= 0, "malformed record: invalid integer");
     this.#offset += varintLength(value);
     return value;

@@ -17,6 +17,8 @@ export interface KeyForwardingOptions extends Pick<Dependencies, "clock" | "obse
   readonly placement: Pick<NodePlacement, "recordWrite">;
   readonly settlement: Settlement;
   readonly numbers: OperationCounter;
+  /** Called if completing forwarded operations throws, in the middle of a frame or a timer. */
+  readonly onError: (queue: ForwardingQueue, error: unknown) => void;
 }
 
 /** What this process knows about the forwarded operations of one key. Only {@link KeyForwarding} changes it. */
@@ -95,7 +97,11 @@ export class KeyForwarding {
     this.#markInDoubt(plan.forwardedBatch);
     const forget = this.#options.forwarder.forward(plan.owner, queue.key, plan.forwardedBatch, (end, durationMs) => {
       forwarding.isForwarding = false;
-      onEnd(this.#complete(queue, plan, end, durationMs));
+      try {
+        onEnd(this.#complete(queue, plan, end, durationMs));
+      } catch (error) {
+        this.#options.onError(queue, error);
+      }
     });
     if (forwarding.openForwards.push(forget) > openForwardsMax) forwarding.openForwards.shift()?.();
     forwarding.isForwarding = true;

@@ -71,6 +71,7 @@ export interface PhasesOptions {
   readonly delays?: Delays | undefined;
   readonly tickets?: Pick<Tickets, "onPhase" | "onNoQuorum">;
   readonly onFatal?: (error: Error) => void;
+  readonly ignoreOperationError?: (error: unknown) => void;
 }
 
 /** Whether every store has responded to a request to remove a tombstone. */
@@ -292,7 +293,12 @@ export class Phases {
     const { phase, delivery } = this.#join(quorumContext, rule, options) ?? this.#begin(quorumContext, rule, options);
     phase.add(request);
     this.#timer.fireBy(phase.dueMs);
-    delivery.add(request.body);
+    try {
+      delivery.add(request.body);
+    } catch (error) {
+      // The request may have reached some members, so it ends with its verdict or its timeout, and only then.
+      this.#options.ignoreOperationError?.(error);
+    }
   }
 
   /** Waits until all stores in a backup snapshot have adopted its epoch, or times out if that takes too long (R25). */
