@@ -1,4 +1,4 @@
-"""Shows how an application uses quorate: a plain write, work under a lock, and a watch."""
+"""Shows how an application uses quorate: a plain write, batched writes, work under a lock, and a watch."""
 
 import argparse
 import asyncio
@@ -7,6 +7,7 @@ import json
 import signal
 import sys
 import uuid
+from pathlib import Path
 
 from cluster import Cluster, Error
 from quorate.v1.kv_pb2 import GetRequest, PutRequest, TxnOnceRequest, TxnRequest
@@ -15,8 +16,13 @@ from quorate.v1.lease_pb2 import LeaseGrantRequest, LeaseKeepAliveRequest, Lease
 from quorate.v1.lease_pb2_grpc import LeaseStub
 from quorate.v1.lock_pb2 import LockAcquireRequest
 from quorate.v1.lock_pb2_grpc import LockStub
+from quorate.v1.session_pb2 import SessionRequest
 from quorate.v1.watch_pb2 import WatchCreate, WatchEvent, WatchRequest
 from quorate.v1.watch_pb2_grpc import WatchStub
+from session import Session
+
+# The number of concurrent puts of `load`. Only those can share a batch.
+WRITERS = 512
 
 
 @contextlib.asynccontextmanager
@@ -80,6 +86,28 @@ async def count(cluster, key):
         await asyncio.sleep(0.1)
 
 
+async def load(session, file):
+    """Puts the "KEY VALUE" lines of a file in any order, and logs each key that fails."""
+    stored = failed = 0
+
+    async def write(lines):
+        nonlocal stored, failed
+        for line in lines:
+            key, _, value = line.removesuffix(b"\n").partition(b" ")
+            try:
+                await session.do(SessionRequest(put=PutRequest(key=key, value=value)))
+                stored += 1
+            except (Error, ValueError) as error:  # A key must be UTF-8.
+                print(f"{key.decode(errors='replace')}: {error}", file=sys.stderr)
+                failed += 1
+
+    with Path(file).open("rb") as lines:
+        await asyncio.gather(*(write(lines) for _ in range(WRITERS)))
+    print("stored", stored)
+    if failed:
+        raise Error(f"failed {failed}")
+
+
 async def watch(cluster, prefix, changed):
     """Calls `changed` with all keys under a prefix, at first and after changes. Never shows part of a transaction."""
     values, position = {}, ""
@@ -128,6 +156,8 @@ async def main(args):
             case ["put", key, value]:
                 # Not repeatable: a first attempt that is applied late could overwrite a later write.
                 await cluster.call(KVStub, "Put", PutRequest(key=key, value=value.encode()))
+            case ["load", file]:
+                await load(Session(cluster), file)
             case ["count", key]:
                 async with lock(cluster, key, args.ttl) as fence:
                     # Send the fencing token to any other system that the lock protects.
@@ -136,13 +166,13 @@ async def main(args):
             case ["watch", prefix]:
                 await watch(cluster, prefix, lambda values: print(json.dumps(values, sort_keys=True)))
             case _:
-                raise Error("the command must be put KEY VALUE, count KEY or watch PREFIX")
+                raise Error("the command must be put KEY VALUE, load FILE, count KEY or watch PREFIX")
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--ttl", type=int, default=15, help="the TTL of the lease, in seconds")
-    parser.add_argument("command", nargs="+", help="put KEY VALUE, count KEY or watch PREFIX")
+    parser.add_argument("command", nargs="+", help="put KEY VALUE, load FILE, count KEY or watch PREFIX")
     sys.stdout.reconfigure(line_buffering=True)
     try:
         asyncio.run(main(parser.parse_args()))

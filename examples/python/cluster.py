@@ -23,13 +23,13 @@ BROKEN_CONNECTION = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL"
 class Error(Exception):
     """A failed call. If `unknown` is set, it may have been applied, or may be applied later."""
 
-    def __init__(self, message, reason="", *, transient=False, retry_after_ms=0):
+    def __init__(self, message, reason="", *, transient=False, retry_after_ms=0, unknown=False):
         super().__init__(message)
         self.reason = reason
         # Whether the call may succeed later or on another node, not whether a retry is safe.
         self.transient = transient or reason in TRANSIENT_REASONS
         self.retry_after_ms = retry_after_ms
-        self.unknown = False
+        self.unknown = unknown
 
     def __str__(self):
         return ("the outcome is unknown: " if self.unknown else "") + super().__str__()
@@ -67,12 +67,20 @@ def dial(url):
         ("grpc.keepalive_time_ms", 10_000),
         ("grpc.http2.ping_timeout_ms", ATTEMPT_SECONDS * 1000),
         ("grpc.http2.max_pings_without_data", 0),
+        # A batch of responses can exceed the default of 4 MiB.
+        ("grpc.max_receive_message_length", 16 * 1024 * 1024),
     ]
     ca, key, certificate = map(read_file_in, ["QUORATE_CACERT", "QUORATE_KEY", "QUORATE_CERT"])
     # With a CA, no URL makes us send the token in plaintext.
     if scheme == "https" or ca:
         return grpc.aio.secure_channel(address, grpc.ssl_channel_credentials(ca, key, certificate), options)
     return grpc.aio.insecure_channel(address, options)
+
+
+async def wait_until_connected(channel, metadata):
+    """gRPC does not tell whether a failed call was sent, so a read tests a new connection first."""
+    if channel.get_state() != grpc.ChannelConnectivity.READY:
+        await ClusterStub(channel).MemberList(MemberListRequest(), metadata=metadata, timeout=ATTEMPT_SECONDS)
 
 
 class Cluster:
@@ -116,9 +124,7 @@ class Cluster:
 
         async def attempt(channel, metadata):
             nonlocal unknown
-            # gRPC does not tell whether a failed call was sent, so a read tests a new connection first.
-            if channel.get_state() != grpc.ChannelConnectivity.READY:
-                await ClusterStub(channel).MemberList(MemberListRequest(), metadata=metadata, timeout=ATTEMPT_SECONDS)
+            await wait_until_connected(channel, metadata)
             try:
                 return await getattr(stub(channel), method)(request, metadata=metadata, timeout=ATTEMPT_SECONDS)
             except AioRpcError as error:
@@ -141,13 +147,18 @@ class Cluster:
                 return await attempt(self._channels[url], [pair for pair in self._headers.items() if pair[1]])
             except (AioRpcError, Error) as failure:
                 error = to_error(failure)
-            if error.transient and self._current == url:  # Otherwise a concurrent call has already moved on.
-                following = self._urls.index(url) + 1 if url in self._urls else 0
-                self._current = self._urls[following % len(self._urls)]
+            if error.transient:
+                self.fail_over(self._channels[url])
             if not (error.transient and may_retry()):
                 raise error
             # An overloaded node says how long to wait. The random part keeps clients from returning all at once.
             await asyncio.sleep(max(error.retry_after_ms, 50) / 1000 * random.uniform(1, 2))
+
+    def fail_over(self, channel):
+        """Moves on to the next node, unless a concurrent call has already done so."""
+        if self._channels.get(self._current) is channel:
+            following = self._urls.index(self._current) + 1 if self._current in self._urls else 0
+            self._current = self._urls[following % len(self._urls)]
 
     async def _follow_members(self, channel, metadata):
         async for view in ClusterStub(channel).MemberWatch(MemberWatchRequest(), metadata=metadata):

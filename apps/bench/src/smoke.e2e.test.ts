@@ -4,7 +4,7 @@ import { actorSuite } from "./actors/suite.ts";
 import { createDriver } from "./generators/create-driver.ts";
 import { type ClientKind, type Driver, driverOptions } from "./generators/driver.ts";
 import { formatKey } from "./generators/loops.ts";
-import { buildStockClient, goRequirement, runStockLoad } from "./generators/stock.ts";
+import { buildStockClient, exampleRequirement, goRequirement, runStockLoad } from "./generators/stock.ts";
 import { withTimestamp } from "./generators/timestamps.ts";
 import { totalBalance } from "./generators/transfer.ts";
 import { startWatchers } from "./generators/watchers.ts";
@@ -23,7 +23,7 @@ import { resolveSystem } from "./systems.ts";
 import { applicationSuites } from "./workloads/applications.ts";
 import { deployStore } from "./workloads/deployment.ts";
 import { operationSuites } from "./workloads/operations.ts";
-import { stockLargeSuite, stockSuite } from "./workloads/stock.ts";
+import { exampleSuite, stockLargeSuite, stockSuite } from "./workloads/stock.ts";
 import type { Workload } from "./workloads/workload.ts";
 
 const tools = readMachineFacts();
@@ -97,6 +97,11 @@ it.for(["current", "etcd"])("the bulk steps report every key on %s", async (name
   for (const step of ["import", "get", "list", "delete"]) expect(metrics[`${step}Ms`], step).toBeGreaterThan(0);
   const backup = await backupSuite(250).deploy(contextFor(name));
   expect((await backup.measure({ id: "backup/250", title: "" }, run)).metrics["backupMs"]).toBeGreaterThan(0);
+});
+
+it("the Go example measures batched puts", async ({ skip }) => {
+  skip(tools.exampleGo === undefined, exampleRequirement);
+  await expectMeasured(await deployStore(contextFor("current")), exampleSuite.cells.map(shrink));
 });
 
 it("the Go client measures large puts on members", async ({ skip }) => {

@@ -26,6 +26,9 @@ func (l *load) call(connection *grpc.ClientConn, random *rand.Rand) error {
 	if l.Operation == "create" {
 		key = l.Prefix + strconv.FormatInt(random.Int63()^runID, 10)
 	}
+	if l.Batched {
+		return l.putInSession(key, l.Value)
+	}
 	request := appendField(nil, keyTag, []byte(key))
 	if l.Operation != "get" {
 		request = appendField(request, valueTag, l.Value)

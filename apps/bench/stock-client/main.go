@@ -1,4 +1,5 @@
 // Command stock-client sends a load of unary calls to quorate or etcd through grpc-go with default options.
+// It can also send puts through the batching client of examples/go.
 // It reads the load from standard input and writes a report to standard output, both as JSON.
 package main
 
@@ -25,7 +26,13 @@ type load struct {
 	Seed                           int64
 	WarmUpMs, MeasureMs, TimeoutMs float64
 	Surge                          *surge // replaces the closed loops
+	Batched                        bool   // puts go to the first address, through a session
+
+	putInSession func(key string, value []byte) error
 }
+
+// openSession is set by session.go.
+var openSession func(address string) (put func(key string, value []byte) error, err error)
 
 func main() {
 	log.SetFlags(0)
@@ -48,6 +55,12 @@ func main() {
 		}
 		defer connection.Close()
 		connections = append(connections, connection)
+	}
+	if l.Batched {
+		var err error
+		if l.putInSession, err = openSession(l.Addresses[0]); err != nil {
+			log.Fatal(err)
+		}
 	}
 	var result interface{}
 	if l.Surge != nil {

@@ -1,4 +1,4 @@
-// Client shows how an application uses quorate: a plain write, work under a lock, and a watch.
+// Client shows how an application uses quorate: a plain write, batched writes, work under a lock, and a watch.
 package main
 
 import (
@@ -32,8 +32,8 @@ func main() {
 }
 
 func run(ctx context.Context, args []string) error {
-	if len(args) == 0 || len(args) != map[string]int{"put": 3, "count": 2, "watch": 2}[args[0]] {
-		return errors.New("usage: client [--ttl SECONDS] put KEY VALUE | count KEY | watch PREFIX")
+	if len(args) == 0 || len(args) != map[string]int{"put": 3, "load": 2, "count": 2, "watch": 2}[args[0]] {
+		return errors.New("usage: client [--ttl SECONDS] put KEY VALUE | load FILE | count KEY | watch PREFIX")
 	}
 	c, err := cluster.Connect(ctx)
 	if err != nil {
@@ -44,6 +44,8 @@ func run(ctx context.Context, args []string) error {
 		// Not repeatable: a first attempt that is applied late could overwrite a later write.
 		_, err := pb.NewKVClient(c).Put(ctx, &pb.PutRequest{Key: key, Value: []byte(args[2])})
 		return err
+	case "load":
+		return load(ctx, c.NewSession(ctx), args[1])
 	case "count":
 		return withLock(ctx, c, key, time.Duration(*ttl)*time.Second, func(ctx context.Context, fence uint64) error {
 			// Send the fencing token to any other system that the lock protects.

@@ -91,25 +91,25 @@ func (c *Cluster) setMembers(epoch uint64, members []*pb.Member) {
 	}
 }
 
-// node returns the URL of the node in use, and the connection to it.
-func (c *Cluster) node() (string, *grpc.ClientConn, error) {
+// node returns the connection to the node in use.
+func (c *Cluster) node() (*grpc.ClientConn, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.conns[c.current] == nil {
 		conn, err := dial(c.current)
 		if err != nil {
-			return "", nil, err
+			return nil, err
 		}
 		c.conns[c.current] = conn
 	}
-	return c.current, c.conns[c.current], nil
+	return c.conns[c.current], nil
 }
 
 // failOver moves on to the next node, unless a concurrent call has already done so.
-func (c *Cluster) failOver(failed string) {
+func (c *Cluster) failOver(failed *grpc.ClientConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.current == failed {
-		c.current = c.urls[(slices.Index(c.urls, failed)+1)%len(c.urls)]
+	if c.conns[c.current] == failed {
+		c.current = c.urls[(slices.Index(c.urls, c.current)+1)%len(c.urls)]
 	}
 }

@@ -77,7 +77,7 @@ func (c *Cluster) Retry(ctx context.Context, attempt func(context.Context, grpc.
 
 func (c *Cluster) retry(ctx context.Context, attempt func(context.Context, *grpc.ClientConn) (safe bool, err error)) error {
 	for {
-		url, conn, err := c.node()
+		conn, err := c.node()
 		if err != nil {
 			return err
 		}
@@ -85,7 +85,7 @@ func (c *Cluster) retry(ctx context.Context, attempt func(context.Context, *grpc
 		if err == nil || ctx.Err() != nil || !isTransient(err) {
 			return err
 		}
-		c.failOver(url)
+		c.failOver(conn)
 		if !safe {
 			return err
 		}

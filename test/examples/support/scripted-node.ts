@@ -3,7 +3,7 @@ import { Metadata, Server, ServerCredentials, status, type UntypedServiceImpleme
 import { encodeErrorDetails, services } from "@quorate/protos";
 import { onTestFinished } from "vitest";
 
-type Service = "Cluster" | "KV" | "Lease" | "Lock" | "Maintenance" | "Watch";
+type Service = "Cluster" | "KV" | "Lease" | "Lock" | "Maintenance" | "Session" | "Watch";
 
 /** Serves the given handlers until the test ends, for answers that a real node gives only by chance. Returns the URL. */
 export async function startScriptedNode(

@@ -1,3 +1,4 @@
+import { cpSync, globSync, mkdirSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { createTempDirectory, runCommand } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
@@ -21,7 +22,14 @@ export const goEnv = {
 export const goRequirement =
   "the cells with grpc-go need Go and grpc-go (Debian packages: golang-go golang-google-grpc-dev)";
 
+export const exampleRequirement =
+  "the cell with the Go example needs protoc and go-with-grpc, which .ci/install-tools installs";
+
+const root = join(import.meta.dirname, "../../../..");
+const sourceFolder = join(root, "apps/bench/stock-client");
+
 let build: Promise<string> | undefined;
+let exampleBuild: Promise<string> | undefined;
 
 /** Compiles the Go client once per process, and resolves with its path. */
 export function buildStockClient(): Promise<string> {
@@ -33,10 +41,34 @@ export function buildStockClient(): Promise<string> {
 
 async function compile(): Promise<string> {
   const program = join(createTempDirectory("stock-client").path, "stock-client");
-  const options = { cwd: join(import.meta.dirname, "../../stock-client"), env: goEnv, timeoutMs: 5 * hangMs };
-  const { code, stderr } = await runCommand("go", ["build", "-o", program], options);
-  if (code !== 0) throw new Error(stderr);
+  await runTool("go", ["build", "-o", program], sourceFolder, goEnv);
   return program;
+}
+
+/** Like {@link buildStockClient}, with the batching client of the Go example. */
+export function buildExampleClient(): Promise<string> {
+  exampleBuild ??= compileWithExample().catch((error: unknown) => {
+    throw new Error(`${exampleRequirement}: ${String(error)}`, { cause: error });
+  });
+  return exampleBuild;
+}
+
+async function compileWithExample(): Promise<string> {
+  const { path: GOPATH } = createTempDirectory("example-client");
+  const [module, protos] = [join(GOPATH, "src/example.com/quorate"), join(root, "protos")];
+  for (const part of ["go.mod", "cluster"])
+    cpSync(join(root, "examples/go", part), join(module, part), { recursive: true });
+  cpSync(sourceFolder, join(module, "bench"), { recursive: true });
+  mkdirSync(join(module, "gen"));
+  const outputs = ["go", "go-grpc"].map((plugin) => `--${plugin}_out=paths=source_relative:${module}/gen`);
+  await runTool("protoc", [...outputs, ...globSync("quorate/v1/*.proto", { cwd: protos })], protos, {});
+  await runTool("go-with-grpc", ["build", "-trimpath", "-tags=example", "-o", "client", "./bench"], module, { GOPATH });
+  return join(module, "client");
+}
+
+async function runTool(tool: string, args: readonly string[], cwd: string, env: Record<string, string>): Promise<void> {
+  const { code, stderr } = await runCommand(tool, args, { cwd, env, timeoutMs: 10 * hangMs });
+  if (code !== 0) throw new Error(stderr);
 }
 
 /** Runs a closed-loop load of `get`, `put` or `create` through the Go client, with one connection per node. */
@@ -44,12 +76,15 @@ export async function runStockLoad(
   program: string,
   { kind }: Pick<System, "kind">,
   nodes: readonly Pick<StoreNode, "endpoint">[],
-  { operation, pace, keys, valueBytes, seed, warmUpMs, measureMs }: Load & { readonly pace: { kind: "closed" } },
+  load: Load & { readonly pace: { kind: "closed" }; readonly client?: string },
 ): Promise<readonly [LoadReport]> {
+  const { operation, pace, keys, valueBytes, seed, warmUpMs, measureMs } = load;
   const [get, put] = kind === "quorate" ? [services.KV.Get, services.KV.Put] : [etcd.Range, etcd.Put];
   const report = await runProgram(program, nodes, warmUpMs + measureMs, {
     method: (operation === "get" ? get : put).path,
     operation,
+    // etcd has no batches, so it gets unary calls at all nodes.
+    batched: load.client === "go-example" && kind === "quorate",
     callers: pace.inFlight,
     prefix: formatKey(keys, ""),
     keys: keys.count,

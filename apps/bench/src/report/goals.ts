@@ -30,6 +30,7 @@ const previous = { system: "previous" };
 const restate = { system: "restate" };
 
 const throughputOverEtcd = {
+  "example/put": 2,
   "stock/get": 1.1,
   "stock/put": 1,
   "stock/first-put": 0.85,

@@ -5,6 +5,8 @@ import { firstOutputLine } from "../output-line.ts";
 /** The versions of the optional programs; undefined for one that is not installed. */
 export interface Tools {
   readonly etcd: string | undefined;
+  /** The Go that builds the example. Also undefined if `protoc` is missing. */
+  readonly exampleGo?: string | undefined;
   /** Also undefined if the sources of grpc-go are missing. */
   readonly go: string | undefined;
 }
@@ -32,6 +34,7 @@ export function readMachineFacts(): MachineFacts {
     node: process.versions.node,
     etcd: firstOutputLine("etcd", ["--version"]),
     go: hasGrpc ? firstOutputLine("go", ["version"]) : undefined,
+    exampleGo: firstOutputLine("protoc", ["--version"]) && firstOutputLine("go-with-grpc", ["version"]),
     startedAt: new Date().toISOString(),
     loadBefore: loadavg()[0] ?? 0,
   };

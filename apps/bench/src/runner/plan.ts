@@ -38,6 +38,7 @@ export function buildPlan(given: Arguments, tools: Tools): Plan {
   const isSelected = ({ id }: Cell): boolean => {
     if (only.length > 0) return only.some((pattern) => matchesPattern(pattern, id));
     if (tools.go === undefined && /^(stock|burst|overload\/go)\//.test(id)) return false;
+    if (tools.exampleGo === undefined && id.startsWith("example/")) return false;
     return defaultPatterns[mode].some((pattern) => matchesPattern(pattern, id));
   };
   const suites = available

@@ -10,7 +10,7 @@ import { driverOptions } from "../generators/driver.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import { VALUE_BYTES } from "../generators/load.ts";
 import { reportToMetrics } from "../generators/recorder.ts";
-import { buildStockClient, runStockLoad } from "../generators/stock.ts";
+import { buildExampleClient, buildStockClient, runStockLoad } from "../generators/stock.ts";
 import type { DeployContext, Deployment } from "../suite.ts";
 import { RECORD_TTL_MS, type Workload } from "./workload.ts";
 
@@ -23,6 +23,11 @@ export interface Environment extends Pick<QuorateOptions, "members" | "hasWitnes
   /** The memory for which the nodes size their caches and buffers. Default: that of the machine. */
   readonly memoryLimitMiB?: number;
 }
+
+const goClients: Partial<Record<Workload["client"], () => Promise<string>>> = {
+  "grpc-go": buildStockClient,
+  "go-example": buildExampleClient,
+};
 
 const nodeRanges = { "all nodes": [0], "the first node": [0, 1], "the second node": [1, 2] };
 
@@ -41,9 +46,9 @@ export async function deployStore(
     async measure(workload, { warmUpMs, seed, callersMin = 1, ...run }) {
       const { id, client, through, operation, prefix = id, valueBytes = VALUE_BYTES, timeFactor = 1 } = workload;
       const nodes = (await leaderFirst(cluster)).slice(...nodeRanges[through]);
-      const stockClient = client === "grpc-go" ? await buildStockClient() : undefined;
+      const stockClient = await goClients[client]?.();
       // The Go client only measures; grpc-js preloads its keys with the same calls.
-      const kind = client === "grpc-go" ? "grpc-js" : client;
+      const kind = client === "grpc-go" || client === "go-example" ? "grpc-js" : client;
       const drivers = nodes.map((node) => ({ ...driverOptions(system, kind, [node]), ...markers }));
       const generator = await generators.getOrInsertComputed(JSON.stringify(drivers), async () => {
         const started = await startGenerator(drivers);

@@ -33,3 +33,17 @@ export const stockLargeSuite: Suite<Workload> = {
     },
   ],
 };
+
+/** The Go example sends its batches to one node. etcd gets the same calls as in `stock/put`. */
+export const exampleSuite: Suite<Workload> = {
+  cells: [
+    warmByCount({
+      ...stockPuts,
+      id: "example/put",
+      title: "puts of 3,000 keys, 192 callers, batched by the Go example through one node (etcd: grpc-go, all nodes)",
+      client: "go-example",
+    }),
+  ],
+  supports: ["quorate", "etcd"],
+  deploy: deployStore,
+};

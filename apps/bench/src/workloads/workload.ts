@@ -7,7 +7,7 @@ export const RECORD_TTL_MS = 5_000;
 
 /** A closed-loop load on a key-value store. */
 export interface Workload extends Cell, Pick<Load, "operation" | "accounts" | "background" | "lastMs"> {
-  readonly client: ClientKind | "grpc-go";
+  readonly client: ClientKind | "grpc-go" | "go-example";
   /** The nodes that have a client. The first is the leader, if there is one. */
   readonly through: "all nodes" | "the first node" | "the second node";
   readonly callers: number;
