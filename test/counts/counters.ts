@@ -23,8 +23,8 @@ export async function countBytes(work: Work): Promise<number> {
 }
 
 function allocatedBytes(): number {
-  // V8 counts a block when it begins to fill it. A collection returns the unused parts.
-  gc!({ type: "minor" });
+  // V8 counts a block when it begins to fill it. A full collection returns the unused parts in every space.
+  gc!();
   return getHeapStatistics().total_allocated_bytes;
 }
 

@@ -9,6 +9,13 @@ const flags = [
   "--no-flush-bytecode",
   "--expose-gc",
   "--predictable",
+  // A collection during a count would change it by up to a page, and these start one at a time that the host decides.
+  "--no-minor-gc-task",
+  "--no-incremental-marking",
+  "--no-memory-reducer",
+  "--no-allocation-site-pretenuring",
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
 ];
 
 if (!flags.every((flag) => process.execArgv.includes(flag))) {
