@@ -193,8 +193,8 @@ const clientCases: Readonly<Record<string, Case>> = {
     run: async (sides) =>
       expect((await sides.cli("export", "--prefix", sides.prefix)).length).toBeGreaterThan(2 * megabyte),
   },
-  "an import by the CLI, which first probes the node's limit with its largest value": {
-    megabytes: 3,
+  "an import by the CLI": {
+    megabytes: 2,
     prepare: ({ file, prefix }) =>
       writeFile(
         file,

@@ -68,6 +68,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "GET /v1/deployment",
   ],
   "apps/node/src/integration/delete-prefix.io.test.ts": ["KV/DeletePrefix", "DELETE /v1/kv"],
+  "apps/node/src/cli/commands/transfer/transfer.io.test.ts": ["KV/Import"],
   "apps/node/src/integration/results.io.test.ts": ["GET /v1/machines/:machine/:id/wait"],
   "test/cluster/witness/operations.e2e.test.ts": ["Cluster/MemberChange"],
   "test/released/upgrade.e2e.test.ts": ["Cluster/Upgrade"],

@@ -87,6 +87,11 @@ const onKeys: Competition = {
     },
     delete: (client) => client.delete("k0"),
     backup: async (client) => await Array.fromAsync((await client.backup()).entries),
+    importPage: (client) =>
+      client.importPage(
+        keys.map((key) => ({ key, value: "1" })),
+        { whileLease: lease },
+      ),
     deletePrefix: (client) => client.deletePrefix("k"),
   },
 };

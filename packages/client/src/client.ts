@@ -64,6 +64,7 @@ import { NetworkSource } from "./watching/network.ts";
 import { createWaitFor } from "./watching/wait-for.ts";
 import { type Watch, createWatch } from "./watching/watches.ts";
 import { type DeletePrefixOptions, deletePrefix } from "./delete-prefix.ts";
+import { type ImportEntry, type ImportPageOptions, type ImportedPage, importPage } from "./import-page.ts";
 import { watchMembership } from "./membership-watch.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
@@ -128,11 +129,16 @@ export interface Client {
   /** Deletes a key. `deleted` is 1 if the key existed, otherwise 0. */
   delete(key: string, options?: DeleteOptions): Promise<{ readonly deleted: number }>;
   /**
-   * Deletes all keys with a prefix. Groups of up to 128 keys are deleted atomically, but the prefix is not: a key that is
-   * written meanwhile may remain. If it fails after some were deleted, the outcome is unknown, and the error's metadata
-   * `deleted` counts those that are known, if any. Call it again to finish.
+   * Deletes all keys with a prefix, each on its own. A key that is written meanwhile may remain. If it fails after some
+   * were deleted, the outcome is unknown, and the error's metadata `deleted` counts those that are known, if any. Call it
+   * again to finish.
    */
   deletePrefix(prefix: string, options?: DeletePrefixOptions): Promise<{ readonly deleted: number }>;
+  /**
+   * Writes up to 1,024 keys, each on its own, while a lease exists. `quorate import` uses it. After an unknown outcome,
+   * revoke the lease and send the entries again with a new one: no earlier copy can then overwrite a later write.
+   */
+  importPage(entries: readonly ImportEntry[], options?: ImportPageOptions): Promise<ImportedPage>;
   /**
    * Writes a key if it has the expected revision, or is absent as expected. Otherwise rejects with `REVISION_MISMATCH`
    * or `KEY_EXISTS`.
@@ -327,6 +333,7 @@ export function createClient(runner: Runner, isEmbedded = false): Client {
     put: (key, value, options) => kv.put(key, value, options),
     delete: (key, options) => kv.delete(key, options),
     deletePrefix: (prefix, options) => deletePrefix(runner, prefix, options),
+    importPage: (entries, options) => importPage(runner, entries, options),
     compareAndSet: (key, expected, value, options) => kv.compareAndSet(key, expected, value, options),
     list: ((what?: ListOptions, options?: ListOptions) => list(runner, what, options)) as Client["list"],
     listKeys: (options) => listKeys(runner, options),

@@ -28,6 +28,7 @@ export type {
 export type { EffectAttempt, WorkOptions } from "./effects/options.ts";
 export type { Worker } from "./effects/worker.ts";
 export { type ErrorFacts, type MachineRefusal, type Outcome, QuorateError } from "./error.ts";
+export type { ImportEntry, ImportedPage, ImportPageOptions } from "./import-page.ts";
 export type { Health } from "./connection/health.ts";
 export type { Inspectable, InspectOptions, Inspected, StoredRegister } from "./inspection/register.ts";
 export type {

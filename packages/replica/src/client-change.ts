@@ -16,6 +16,7 @@ export function runChange<Output>(
   const { bounds, proposer, transactions, clock } = core;
   const payloadBytesMax = valueLimitOf(bounds, key);
   const bounded = enforceLimits(change, bounds, payloadBytesMax);
+  if (change.confirm !== undefined) bounded.confirm = change.confirm;
   const submission = { deadline, codec: command && createForwardingCodec(command) };
   const startedAt = clock.now();
   return new Promise((resolve, reject) => {

@@ -19,6 +19,9 @@ import type { GetRequest as _quorate_v1_GetRequest, GetRequest__Output as _quora
 import type { GetResponse as _quorate_v1_GetResponse, GetResponse__Output as _quorate_v1_GetResponse__Output } from './quorate/v1/GetResponse.ts';
 import type { GetStateRequest as _quorate_v1_GetStateRequest, GetStateRequest__Output as _quorate_v1_GetStateRequest__Output } from './quorate/v1/GetStateRequest.ts';
 import type { GetStateResponse as _quorate_v1_GetStateResponse, GetStateResponse__Output as _quorate_v1_GetStateResponse__Output } from './quorate/v1/GetStateResponse.ts';
+import type { ImportEntry as _quorate_v1_ImportEntry, ImportEntry__Output as _quorate_v1_ImportEntry__Output } from './quorate/v1/ImportEntry.ts';
+import type { ImportRequest as _quorate_v1_ImportRequest, ImportRequest__Output as _quorate_v1_ImportRequest__Output } from './quorate/v1/ImportRequest.ts';
+import type { ImportResponse as _quorate_v1_ImportResponse, ImportResponse__Output as _quorate_v1_ImportResponse__Output } from './quorate/v1/ImportResponse.ts';
 import type { KVClient as _quorate_v1_KVClient, KVDefinition as _quorate_v1_KVDefinition } from './quorate/v1/KV.ts';
 import type { LeaseClient as _quorate_v1_LeaseClient, LeaseDefinition as _quorate_v1_LeaseDefinition } from './quorate/v1/Lease.ts';
 import type { LeaseGrantRequest as _quorate_v1_LeaseGrantRequest, LeaseGrantRequest__Output as _quorate_v1_LeaseGrantRequest__Output } from './quorate/v1/LeaseGrantRequest.ts';
@@ -82,6 +85,9 @@ export interface ProtoGrpcType {
       GetResponse: MessageTypeDefinition<_quorate_v1_GetResponse, _quorate_v1_GetResponse__Output>
       GetStateRequest: MessageTypeDefinition<_quorate_v1_GetStateRequest, _quorate_v1_GetStateRequest__Output>
       GetStateResponse: MessageTypeDefinition<_quorate_v1_GetStateResponse, _quorate_v1_GetStateResponse__Output>
+      ImportEntry: MessageTypeDefinition<_quorate_v1_ImportEntry, _quorate_v1_ImportEntry__Output>
+      ImportRequest: MessageTypeDefinition<_quorate_v1_ImportRequest, _quorate_v1_ImportRequest__Output>
+      ImportResponse: MessageTypeDefinition<_quorate_v1_ImportResponse, _quorate_v1_ImportResponse__Output>
       KV: SubtypeConstructor<typeof grpc.Client, _quorate_v1_KVClient> & { service: _quorate_v1_KVDefinition }
       Lease: SubtypeConstructor<typeof grpc.Client, _quorate_v1_LeaseClient> & { service: _quorate_v1_LeaseDefinition }
       LeaseGrantRequest: MessageTypeDefinition<_quorate_v1_LeaseGrantRequest, _quorate_v1_LeaseGrantRequest__Output>

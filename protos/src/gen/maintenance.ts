@@ -38,6 +38,9 @@ import type { GetStateResponse as _quorate_v1_GetStateResponse, GetStateResponse
 import type { HealthProblem as _quorate_v1_HealthProblem, HealthProblem__Output as _quorate_v1_HealthProblem__Output } from './quorate/v1/HealthProblem.ts';
 import type { HealthReport as _quorate_v1_HealthReport, HealthReport__Output as _quorate_v1_HealthReport__Output } from './quorate/v1/HealthReport.ts';
 import type { HostFacts as _quorate_v1_HostFacts, HostFacts__Output as _quorate_v1_HostFacts__Output } from './quorate/v1/HostFacts.ts';
+import type { ImportEntry as _quorate_v1_ImportEntry, ImportEntry__Output as _quorate_v1_ImportEntry__Output } from './quorate/v1/ImportEntry.ts';
+import type { ImportRequest as _quorate_v1_ImportRequest, ImportRequest__Output as _quorate_v1_ImportRequest__Output } from './quorate/v1/ImportRequest.ts';
+import type { ImportResponse as _quorate_v1_ImportResponse, ImportResponse__Output as _quorate_v1_ImportResponse__Output } from './quorate/v1/ImportResponse.ts';
 import type { InspectRequest as _quorate_v1_InspectRequest, InspectRequest__Output as _quorate_v1_InspectRequest__Output } from './quorate/v1/InspectRequest.ts';
 import type { InspectResponse as _quorate_v1_InspectResponse, InspectResponse__Output as _quorate_v1_InspectResponse__Output } from './quorate/v1/InspectResponse.ts';
 import type { KVClient as _quorate_v1_KVClient, KVDefinition as _quorate_v1_KVDefinition } from './quorate/v1/KV.ts';
@@ -137,6 +140,9 @@ export interface ProtoGrpcType {
       HealthProblem: MessageTypeDefinition<_quorate_v1_HealthProblem, _quorate_v1_HealthProblem__Output>
       HealthReport: MessageTypeDefinition<_quorate_v1_HealthReport, _quorate_v1_HealthReport__Output>
       HostFacts: MessageTypeDefinition<_quorate_v1_HostFacts, _quorate_v1_HostFacts__Output>
+      ImportEntry: MessageTypeDefinition<_quorate_v1_ImportEntry, _quorate_v1_ImportEntry__Output>
+      ImportRequest: MessageTypeDefinition<_quorate_v1_ImportRequest, _quorate_v1_ImportRequest__Output>
+      ImportResponse: MessageTypeDefinition<_quorate_v1_ImportResponse, _quorate_v1_ImportResponse__Output>
       InspectRequest: MessageTypeDefinition<_quorate_v1_InspectRequest, _quorate_v1_InspectRequest__Output>
       InspectResponse: MessageTypeDefinition<_quorate_v1_InspectResponse, _quorate_v1_InspectResponse__Output>
       KV: SubtypeConstructor<typeof grpc.Client, _quorate_v1_KVClient> & { service: _quorate_v1_KVDefinition }

@@ -106,6 +106,9 @@ export type { HeartbeatResponse, HeartbeatResponse__Output as HeartbeatResponseR
 export type { Hello, Hello__Output as HelloReceived } from "./quorate/v1/Hello.ts";
 export type { HistoryResponse, HistoryResponse__Output as HistoryResponseReceived } from "./quorate/v1/HistoryResponse.ts";
 export type { HostFacts, HostFacts__Output as HostFactsReceived } from "./quorate/v1/HostFacts.ts";
+export type { ImportEntry, ImportEntry__Output as ImportEntryReceived } from "./quorate/v1/ImportEntry.ts";
+export type { ImportRequest, ImportRequest__Output as ImportRequestReceived } from "./quorate/v1/ImportRequest.ts";
+export type { ImportResponse, ImportResponse__Output as ImportResponseReceived } from "./quorate/v1/ImportResponse.ts";
 export type { InspectRequest, InspectRequest__Output as InspectRequestReceived } from "./quorate/v1/InspectRequest.ts";
 export type { InspectResponse, InspectResponse__Output as InspectResponseReceived } from "./quorate/v1/InspectResponse.ts";
 export type { InstanceClient, InstanceDefinition, InstanceHandlers } from "./quorate/v1/Instance.ts";

@@ -1054,6 +1054,7 @@ export const schema: Namespace = {
                 "DeletePrefix": { "requestType": "DeletePrefixRequest", "responseType": "DeletePrefixResponse" },
                 "CompareAndSet": { "requestType": "CompareAndSetRequest", "responseType": "CompareAndSetResponse" },
                 "Write": { "requestType": "WriteRequest", "responseType": "PutResponse" },
+                "Import": { "requestType": "ImportRequest", "responseType": "ImportResponse" },
                 "List": { "requestType": "ListRequest", "responseType": "ListResponse" },
                 "Txn": { "requestType": "TxnRequest", "responseType": "TxnResponse" },
                 "TxnOnce": { "requestType": "TxnOnceRequest", "responseType": "TxnResponse" }
@@ -1178,6 +1179,35 @@ export const schema: Namespace = {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "deleted": { "type": "uint64", "id": 2 },
                 "next": { "type": "string", "id": 3 }
+              }
+            },
+            "ImportRequest": {
+              "fields": {
+                "entries": { "rule": "repeated", "type": "ImportEntry", "id": 1 },
+                "lease": { "type": "string", "id": 2 },
+                "ifAbsent": { "type": "bool", "id": 3 }
+              }
+            },
+            "ImportEntry": {
+              "oneofs": {
+                "_ttlMs": { "oneof": [ "ttlMs" ] }
+              },
+              "fields": {
+                "key": { "type": "string", "id": 1 },
+                "value": { "type": "bytes", "id": 2 },
+                "ttlMs": {
+                  "type": "uint64",
+                  "id": 3,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "ImportResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "existing": { "rule": "repeated", "type": "uint32", "id": 2 },
+                "remaining": { "rule": "repeated", "type": "uint32", "id": 3 },
+                "valueBytesMax": { "type": "uint64", "id": 4 }
               }
             },
             "ListRequest": {

@@ -7,9 +7,67 @@ export const outcomes: readonly Mutant[] = [
     rule: "R81",
     breaks: "a late copy of an import's write is applied",
     rewrites: [
-      { file: "apps/node/src/cli/commands/transfer/importer.ts", from: "idempotencyKey: randomUUID(),", to: "" },
+      { file: "apps/node/src/cli/commands/transfer/page-sender.ts", from: "idempotencyKey: randomUUID(),", to: "" },
+    ],
+    killer: byTest("apps/node/src/cli/commands/transfer/transfer.io.test.ts", "a node that has no pages"),
+  },
+  {
+    name: "import-repeated-without-revocation",
+    rule: "R81",
+    breaks: "an import repeats a page while the lease of its first copy exists",
+    rewrites: [
+      {
+        file: "apps/node/src/cli/commands/transfer/page-sender.ts",
+        from: "await client.leases.revoke(id, { timeoutMs, signal: this.#signal });",
+        to: "",
+      },
     ],
     killer: byTest("apps/node/src/cli/commands/transfer/transfer.io.test.ts", "a late copy"),
+  },
+  {
+    name: "import-lease-checked-once",
+    rule: "R81",
+    breaks: "a round of an imported key relies on a check of the lease that preceded its promise",
+    rewrites: [{ file: "packages/services/src/store/writes/import-page.ts", from: "this.#next = undefined;", to: "" }],
+    killer: byTest("packages/services/src/store/writes/import-page.test.ts", "R81"),
+  },
+  {
+    name: "change-not-confirmed",
+    rule: "R81",
+    breaks: "a round runs a change without its confirmation",
+    rewrites: [
+      { file: "packages/replica/src/proposer/round-work.ts", from: "!operations.some(needsConfirmation)", to: "true" },
+    ],
+    killer: byTest("packages/services/src/store/writes/import-page.test.ts", "R81"),
+  },
+  {
+    name: "uncertain-key-remains",
+    rule: "R16",
+    breaks: "a key of a page that may have been written is reported as not applied",
+    rewrites: [
+      {
+        file: "packages/services/src/store/writes/import-page.ts",
+        from: "if (failure?.isUncertain === true) throw failure.error;",
+        to: "",
+      },
+    ],
+    killer: byTest("packages/services/src/store/writes/import-page.test.ts", "R16"),
+  },
+  {
+    name: "prefix-deletion-in-one-wave",
+    rule: "R54",
+    breaks: "a deletion asks its peers for all values of a page at once",
+    rewrites: [{ file: "packages/services/src/store/writes/delete-prefix.ts", from: " && bytes < bytesMax", to: "" }],
+    killer: byTest("packages/services/src/store/writes/delete-prefix.test.ts", "1 Mbit/s"),
+  },
+  {
+    name: "prefix-deletion-stops-at-tombstones",
+    rule: "R82",
+    breaks: "a deletion takes a prefix for empty if it finds only tombstones in time",
+    rewrites: [
+      { file: "packages/services/src/store/writes/delete-prefix.ts", from: "keys[0]?.key ?? next", to: "keys[0]?.key" },
+    ],
+    killer: byTest("packages/services/src/store/writes/delete-prefix.test.ts", "tombstones"),
   },
   {
     name: "grant-attempts-share-id",

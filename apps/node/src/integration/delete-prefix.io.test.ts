@@ -94,27 +94,35 @@ describe("deleting a prefix", () => {
     expect([await narrow.deletePrefix("a/1"), await listKeys(client)]).toEqual([{ deleted: 1 }, ["a/2"]]);
   });
 
-  /** Starts a node on which the transactions with these numbers fail, counted from the last `fill`. */
+  const isOnSecondPage = (number: number): boolean => number > 1_024 && number <= count;
+
+  /** Starts a node on which the deletions with these numbers fail, counted from the last `fill`. */
   async function startFailing(isFailing: (number: number) => boolean, outcome: "not-applied" | "unknown") {
     const { client, rest, replica, url } = await start();
     const message = outcome === "unknown" ? `no space; ${unknownOutcomeAdvice}` : "no space; nothing was applied";
-    const transact = replica.transact.bind(replica);
-    let calls = 0;
-    vi.spyOn(replica, "transact").mockImplementation((...args) =>
-      isFailing(++calls) ? Promise.reject(new ServiceError("NOSPACE", message, {}, outcome)) : transact(...args),
+    const change = replica.change.bind(replica);
+    let calls: number | undefined;
+    vi.spyOn(replica, "change").mockImplementation((...args) =>
+      calls !== undefined && isFailing(++calls)
+        ? Promise.reject(new ServiceError("NOSPACE", message, {}, outcome))
+        : change(...args),
     );
-    const fill = () => putAll(client, keysOf("a/")).then(() => (calls = 0));
+    const fill = async (): Promise<void> => {
+      calls = undefined;
+      await putAll(client, keysOf("a/"));
+      calls = 0;
+    };
     const overGrpc = () => client.deletePrefix("a/").catch((error: unknown) => error);
     return { client, url, fill, interfaces: [overGrpc, () => rest("?prefix=a/")] };
   }
 
   it.each([
-    ["one group has an unknown outcome", 2, "unknown", 1_024 - 128],
-    ["the second page fails", 9, "not-applied", 1_024],
+    ["one key has an unknown outcome", (number: number) => number === 1_024, "unknown", 1_023],
+    ["the second page fails", isOnSecondPage, "not-applied", 1_024],
   ] as const)(
     "is not reported as not applied if %s, and can be repeated (R16)",
-    async (_, failing, outcome, deleted) => {
-      const { fill, interfaces } = await startFailing((number) => number === failing, outcome);
+    async (_, isFailing, outcome, deleted) => {
+      const { fill, interfaces } = await startFailing(isFailing, outcome);
       for (const remove of interfaces) {
         await fill();
         expect(await remove()).toMatchObject({ outcome: "unknown", metadata: { deleted: String(deleted) } });
@@ -124,8 +132,8 @@ describe("deleting a prefix", () => {
   );
 
   it.each([
-    ["before a key is known to be deleted", (number: number) => number <= 8, "unknown"],
-    ["on the second page", (number: number) => number === 9, "not-applied"],
+    ["before a key is known to be deleted", (number: number) => number <= 1_024, "unknown"],
+    ["on the second page", isOnSecondPage, "not-applied"],
   ] as const)("advises only to repeat it if it fails %s", async (_, isFailing, outcome) => {
     const { url, fill, interfaces } = await startFailing(isFailing, outcome);
     const flags = ["--endpoints", url, "--timeout", `${hangMs}ms`];
@@ -153,7 +161,7 @@ describe("deleting a prefix", () => {
   it("reports how far it got after Ctrl-C, and finishes when the command is repeated", async () => {
     const controller = new AbortController();
     const { url, fill } = await startFailing((number) => {
-      if (number === 9) controller.abort("SIGINT");
+      if (number === 1_025) controller.abort("SIGINT");
       return false;
     }, "unknown");
     await fill();
@@ -164,7 +172,7 @@ describe("deleting a prefix", () => {
     expect(await listKeys(connectClient(url))).toEqual([]);
   });
 
-  it("returns to the groups that were not applied", async () => {
+  it("returns to the keys that were not applied", async () => {
     const { fill, interfaces } = await startFailing((number) => number === 1 || number === 5, "not-applied");
     for (const remove of interfaces) {
       await fill();
@@ -179,8 +187,8 @@ describe("deleting a prefix", () => {
     const accepted = once(http.server, "connection") as Promise<[Socket]>;
     const socket = connectTcp({ port: Number(port), host: "127.0.0.1", allowHalfOpen: true });
     const hasLeft = accepted.then(([own]) => once(own, "end"));
-    const transact = replica.transact.bind(replica);
-    vi.spyOn(replica, "transact").mockImplementation((...args) => hasLeft.then(() => transact(...args)));
+    const change = replica.change.bind(replica);
+    vi.spyOn(replica, "change").mockImplementation((...args) => hasLeft.then(() => change(...args)));
     socket.end("DELETE /v1/kv?prefix=a/ HTTP/1.1\r\nhost: localhost\r\n\r\n");
     expect(await text(socket)).toContain('"deleted":"1024"');
     expect(await listKeys(client)).toHaveLength(count - 1_024);

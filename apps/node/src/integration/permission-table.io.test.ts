@@ -47,6 +47,7 @@ const sample: Readonly<Record<string, unknown>> = {
 /** Complete sample requests for the methods that need more than the common fields. */
 const samples: Readonly<Record<string, object>> = {
   "/quorate.v1.Auth/Change": { addRole: "newcomers" },
+  "/quorate.v1.KV/Import": { entries: [{ key: "a/1" }], lease: "1" },
   "/quorate.v1.KV/Txn": { success: [{ put: { key: "a/1" } }] },
   "/quorate.v1.Lease/PutOnce": { idempotencyKey: "l", put: { key: "a/1", ttlMs: 60_000 } },
   "/quorate.v1.KV/TxnOnce": { idempotencyKey: "k", txn: { success: [{ put: { key: "a/1" } }] } },

@@ -78,6 +78,8 @@ describe("R28: an unknown option", () => {
     ["addMember", "witness", (client) => client.addMember("n2", "h:1", unsafeCast({ witness: true }))],
     ["removeMember", "allowDegraded", (client) => client.removeMember("n2", unsafeCast({ allowDegraded: "false" }))],
     ["inspect", "withValue", (client, url) => client.inspect(url, unsafeCast({ key: "k", withValue: true }))],
+    ["importPage", "lease", (client) => client.importPage([], unsafeCast({ lease: "l" }))],
+    ["importPage", "entry.ttl", (client) => client.importPage([unsafeCast({ key: "k", value: "", ttl: 1 })])],
     ["putState", "idempotencyKey", (client) => client.putState(entry, key)],
     ["auth.change", "roles", (client) => client.auth.change(unsafeCast({ addUser: "ada", roles: ["admin"] }))],
     [

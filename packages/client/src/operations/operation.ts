@@ -27,7 +27,7 @@ export interface RetriedOperation<Response> {
   readonly timeoutMs: number;
   /** The time allowed for finding an endpoint that accepts the operation. */
   readonly startMs: number;
-  /** The timeout of a read's first attempt. Default: {@link readAttemptMs}. */
+  /** The timeout of a read's first attempt. Default: {@link readAttemptMs}. For a write, it ends the operation. */
   readonly attemptMs?: number | undefined;
   /** Makes one attempt, which may exceed `limitMs` up to `limitMsMax` while its connection is transferring data. */
   readonly call: (endpoint: Endpoint, limitMs: number, limitMsMax: number) => Promise<CallResult<Response>>;
@@ -305,9 +305,9 @@ async function send<Response>(
   endpoint: Endpoint,
   { deadline, doublings, interruption }: AttemptContext,
 ): Promise<AttemptOutcome<Response>> {
-  const { kind, attemptMs = readAttemptMs } = operation;
+  const { kind, attemptMs = kind === "read" ? readAttemptMs : Number.POSITIVE_INFINITY } = operation;
   const left = deadline - endpoint.platform.now();
-  const limitMs = kind === "read" ? Math.min(left, attemptMs * 2 ** doublings) : left;
+  const limitMs = Math.min(left, attemptMs * 2 ** doublings);
   const silence = kind === "write" ? startSilenceTimer(endpoint) : undefined;
   const answer = await operation.call(endpoint, limitMs, left);
   endpoint.platform.clear(silence);
@@ -317,11 +317,12 @@ async function send<Response>(
 /** Classifies the result of a call and updates the endpoint's health. */
 function classifyResult<Response>(
   network: Network,
-  { kind, timeoutMs, header }: RetriedOperation<Response>,
+  { kind, timeoutMs, attemptMs = timeoutMs, header }: RetriedOperation<Response>,
   endpoint: Endpoint,
   answer: CallResult<Response>,
   interruption: Interruption,
 ): AttemptOutcome<Response> {
+  const waitMs = Math.min(timeoutMs, attemptMs);
   switch (answer.kind) {
     case "answered": {
       const error = network.directory.recordResponse(endpoint, header(answer.response), kind);
@@ -343,7 +344,7 @@ function classifyResult<Response>(
     }
     case "late":
       endpoint.recordFailure();
-      return kind === "read" ? { kind: "late" } : { kind: "over", error: writeTimeoutError(timeoutMs, endpoint) };
+      return kind === "read" ? { kind: "late" } : { kind: "over", error: writeTimeoutError(waitMs, endpoint) };
     case "stopped":
       return { kind: "over", error: interruption(kind === "read" || !answer.sent ? "not-applied" : "unknown") };
   }

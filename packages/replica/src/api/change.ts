@@ -39,7 +39,14 @@ export type Decision<Output> =
  * It must be pure and synchronous and must not throw. A retry runs it again on newer content, and only the run whose
  * round is chosen takes effect.
  */
-export type Change<Output> = (current: Current | undefined) => Decision<Output>;
+export interface Change<Output> {
+  (current: Current | undefined): Decision<Output>;
+  /**
+   * Awaited by every round after it has obtained its promise, and before it runs the change. What it finds therefore
+   * predates every write that overtakes the round (R81). It must not reject, and the change must have no command.
+   */
+  confirm?: () => Promise<void>;
+}
 
 /** The result of a change or a read, available once its Paxos round has chosen a value. */
 export interface Applied<Output> {

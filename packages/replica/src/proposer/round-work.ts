@@ -22,7 +22,7 @@ import { type ActiveKey, contentionOf } from "./active-key.ts";
 import type { Promised } from "./key-promises.ts";
 import { type RoundEnd, reportFailure } from "./round-end.ts";
 
-export interface RoundWorkOptions extends SlowChangeOptions, Pick<Dependencies, "observe"> {
+export interface RoundWorkOptions extends SlowChangeOptions, Pick<Dependencies, "observe" | "roundMs"> {
   readonly settlement: Settlement;
   readonly received: ReceivedBatches;
   readonly forwarding: Pick<KeyForwarding, "expectResult" | "recordLocalWrite">;
@@ -66,7 +66,9 @@ export class RoundWork {
   /** Applies the work at the front of the queue to the promised value. */
   apply(queue: ActiveKey, base: Promised): Plan {
     const operations = queue.operations.slice(0, roundOperationsMax);
-    return this.#plan(queue, base, { operations, batches: selectBatches(base.ballot, queue.batches) });
+    const work = { operations, batches: selectBatches(base.ballot, queue.batches) };
+    if (!operations.some(needsConfirmation)) return this.#plan(queue, base, work);
+    return { kind: "waiting", isReadyInTime: confirmAll(this.#options, operations), fixed: work };
   }
 
   /** Applies the work again when the wait for a slow change has ended. */
@@ -169,6 +171,17 @@ export class RoundWork {
     for (const each of removeOperations(queue, (operation) => unknown.has(operation)))
       this.#options.settlement.abandon(each, why);
   }
+}
+
+function needsConfirmation({ change }: Operation): boolean {
+  return change.confirm !== undefined;
+}
+
+/** Resolves with whether the changes were confirmed in the time of a phase. After that, the promise may be stale. */
+async function confirmAll({ clock, roundMs }: RoundWorkOptions, operations: readonly Operation[]): Promise<boolean> {
+  const startedAt = clock.now();
+  for (const { change } of operations) await change.confirm?.();
+  return clock.now() - startedAt <= roundMs;
 }
 
 interface SlowChangeOptions extends Pick<Dependencies, "clock" | "delays" | "host" | "process"> {

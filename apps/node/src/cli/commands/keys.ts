@@ -105,7 +105,7 @@ export function delCommand(shell: Shell): Command {
   return command
     .argument("[key]", "the key, 1 to 1024 bytes of UTF-8")
     .option("--if-revision <revision>", "delete only if the key has this revision; otherwise exit with code 4")
-    .option("--prefix <prefix>", "delete all keys with this prefix, in groups that are each atomic")
+    .option("--prefix <prefix>", "delete all keys with this prefix; not atomic")
     .option("--yes", 'confirm that --prefix "" should delete every key')
     .addOption(idempotencyOption().conflicts("prefix"))
     .action(async (key: string | undefined, flags: DeleteFlags) => {

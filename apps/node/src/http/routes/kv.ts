@@ -118,7 +118,7 @@ export const kvRoutes: readonly Route[] = [
   }),
   defineRoute({
     id: "deletePrefix",
-    summary: "Delete all keys with a prefix, in groups that are each atomic",
+    summary: "Delete all keys with a prefix, each on its own",
     method: "DELETE",
     path: "/v1/kv",
     query: {

@@ -17,6 +17,7 @@ import * as writes from "../../store/writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
+import { importKeys } from "./import.ts";
 import { deleteState, execute, readState } from "./machines.ts";
 import { keyReadCost, keyWriteCost, pageCost, txnCost, txnLane } from "./costs.ts";
 import { invalidArgument } from "../../store/base/error.ts";
@@ -127,6 +128,7 @@ export const KV: Service<"KV"> = {
   Put: put,
   Delete: remove,
   DeletePrefix: deletePrefix,
+  Import: importKeys,
   List: list,
   CompareAndSet: {
     permission: ({ key, value }) => put.permission({ key, value }),

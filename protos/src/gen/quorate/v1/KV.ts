@@ -10,6 +10,8 @@ import type { DeleteRequest as _quorate_v1_DeleteRequest, DeleteRequest__Output 
 import type { DeleteResponse as _quorate_v1_DeleteResponse, DeleteResponse__Output as _quorate_v1_DeleteResponse__Output } from '../../quorate/v1/DeleteResponse.ts';
 import type { GetRequest as _quorate_v1_GetRequest, GetRequest__Output as _quorate_v1_GetRequest__Output } from '../../quorate/v1/GetRequest.ts';
 import type { GetResponse as _quorate_v1_GetResponse, GetResponse__Output as _quorate_v1_GetResponse__Output } from '../../quorate/v1/GetResponse.ts';
+import type { ImportRequest as _quorate_v1_ImportRequest, ImportRequest__Output as _quorate_v1_ImportRequest__Output } from '../../quorate/v1/ImportRequest.ts';
+import type { ImportResponse as _quorate_v1_ImportResponse, ImportResponse__Output as _quorate_v1_ImportResponse__Output } from '../../quorate/v1/ImportResponse.ts';
 import type { ListRequest as _quorate_v1_ListRequest, ListRequest__Output as _quorate_v1_ListRequest__Output } from '../../quorate/v1/ListRequest.ts';
 import type { ListResponse as _quorate_v1_ListResponse, ListResponse__Output as _quorate_v1_ListResponse__Output } from '../../quorate/v1/ListResponse.ts';
 import type { PutRequest as _quorate_v1_PutRequest, PutRequest__Output as _quorate_v1_PutRequest__Output } from '../../quorate/v1/PutRequest.ts';
@@ -55,6 +57,15 @@ export interface KVClient extends grpc.Client {
   get(argument: _quorate_v1_GetRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_GetResponse__Output>): grpc.ClientUnaryCall;
   get(argument: _quorate_v1_GetRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_GetResponse__Output>): grpc.ClientUnaryCall;
   get(argument: _quorate_v1_GetRequest, callback: grpc.requestCallback<_quorate_v1_GetResponse__Output>): grpc.ClientUnaryCall;
+  
+  Import(argument: _quorate_v1_ImportRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_ImportResponse__Output>): grpc.ClientUnaryCall;
+  Import(argument: _quorate_v1_ImportRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_ImportResponse__Output>): grpc.ClientUnaryCall;
+  Import(argument: _quorate_v1_ImportRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_ImportResponse__Output>): grpc.ClientUnaryCall;
+  Import(argument: _quorate_v1_ImportRequest, callback: grpc.requestCallback<_quorate_v1_ImportResponse__Output>): grpc.ClientUnaryCall;
+  import(argument: _quorate_v1_ImportRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_ImportResponse__Output>): grpc.ClientUnaryCall;
+  import(argument: _quorate_v1_ImportRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_ImportResponse__Output>): grpc.ClientUnaryCall;
+  import(argument: _quorate_v1_ImportRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_ImportResponse__Output>): grpc.ClientUnaryCall;
+  import(argument: _quorate_v1_ImportRequest, callback: grpc.requestCallback<_quorate_v1_ImportResponse__Output>): grpc.ClientUnaryCall;
   
   List(argument: _quorate_v1_ListRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_ListResponse__Output>): grpc.ClientUnaryCall;
   List(argument: _quorate_v1_ListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_ListResponse__Output>): grpc.ClientUnaryCall;
@@ -112,6 +123,8 @@ export interface KVHandlers extends grpc.UntypedServiceImplementation {
   
   Get: grpc.handleUnaryCall<_quorate_v1_GetRequest__Output, _quorate_v1_GetResponse>;
   
+  Import: grpc.handleUnaryCall<_quorate_v1_ImportRequest__Output, _quorate_v1_ImportResponse>;
+  
   List: grpc.handleUnaryCall<_quorate_v1_ListRequest__Output, _quorate_v1_ListResponse>;
   
   Put: grpc.handleUnaryCall<_quorate_v1_PutRequest__Output, _quorate_v1_PutResponse>;
@@ -129,6 +142,7 @@ export interface KVDefinition extends grpc.ServiceDefinition {
   Delete: MethodDefinition<_quorate_v1_DeleteRequest, _quorate_v1_DeleteResponse, _quorate_v1_DeleteRequest__Output, _quorate_v1_DeleteResponse__Output>
   DeletePrefix: MethodDefinition<_quorate_v1_DeletePrefixRequest, _quorate_v1_DeletePrefixResponse, _quorate_v1_DeletePrefixRequest__Output, _quorate_v1_DeletePrefixResponse__Output>
   Get: MethodDefinition<_quorate_v1_GetRequest, _quorate_v1_GetResponse, _quorate_v1_GetRequest__Output, _quorate_v1_GetResponse__Output>
+  Import: MethodDefinition<_quorate_v1_ImportRequest, _quorate_v1_ImportResponse, _quorate_v1_ImportRequest__Output, _quorate_v1_ImportResponse__Output>
   List: MethodDefinition<_quorate_v1_ListRequest, _quorate_v1_ListResponse, _quorate_v1_ListRequest__Output, _quorate_v1_ListResponse__Output>
   Put: MethodDefinition<_quorate_v1_PutRequest, _quorate_v1_PutResponse, _quorate_v1_PutRequest__Output, _quorate_v1_PutResponse__Output>
   Txn: MethodDefinition<_quorate_v1_TxnRequest, _quorate_v1_TxnResponse, _quorate_v1_TxnRequest__Output, _quorate_v1_TxnResponse__Output>

@@ -1,5 +1,3 @@
-import { randomUUID } from "node:crypto";
-import type { CallOptions, OnceOptions } from "@quorate/client";
 import { ExitCode } from "../../../base/exit-code.ts";
 import type { Session } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
@@ -10,12 +8,10 @@ import type { Format } from "./formats.ts";
 import { type Input, openInput } from "./input.ts";
 import { BadRecord, describePosition } from "./json-records.ts";
 import { type Excluded, type Write, quoteKey } from "./mapping.ts";
-import { type Page, toPages } from "./pages.ts";
+import { PageSender, type Sent } from "./page-sender.ts";
+import { type Page, perPage, perWrite, toPages } from "./pages.ts";
 import { type ImportFlags, type Plan, RejectedRecord, validateInput } from "./validate.ts";
 
-const perWrite = { tasksMax: 256, bytesOf: ({ value }: Write) => value.length };
-/** A write counts with the memory of a request, so that six full pages are in flight. */
-const perPage = { ...perWrite, bytesOf: ({ bytes, writes }: Page) => bytes + 11 * 1024 * writes.length };
 const existingKeyAdvice = "pass --if-exists overwrite or --if-exists skip";
 
 /** The number of entries with each result. In a dry run, `written` counts those that would be written. */
@@ -51,8 +47,9 @@ class Importer {
     skippedLeased: 0,
     outsidePrefix: 0,
   };
-  /** The number of writes that were sent and may or may not have been applied. */
-  #uncertain = 0;
+  /** Whether most keys of the last page existed. A read is then cheaper than a refused write, which rewrites the value. */
+  #readsFirst = false;
+  #sender: PageSender | undefined;
   #interruption: AbortSignal | undefined;
 
   constructor(session: Session, input: Input, flags: ImportFlags) {
@@ -74,7 +71,9 @@ class Importer {
       if (!dryRun) {
         // Until here nothing has changed, so a signal may simply end the process.
         this.#interruption = shell.interruption();
-        await this.#runPass("imported", plan, (page, count) => this.#storePage(page, plan, count));
+        await using sender = new PageSender(this.#session, ifExists !== "overwrite", this.#interruption);
+        this.#sender = sender;
+        await this.#runPass("imported", plan, (page, count) => this.#storePage(sender, page, plan, count));
       }
       return { format: plan.format ?? null, dryRun, ...this.#counts };
     } catch (error) {
@@ -104,48 +103,44 @@ class Importer {
     return forEachConcurrently(writes, perWrite, async (write) => count(await this.#compareWithStored(write)));
   }
 
-  /** Writes a page in one round. If that is refused, as it is if one key exists, each write gets its own result. */
-  async #storePage({ writes }: Page, { mayRead }: Plan, count: Count): Promise<void> {
-    const { client } = this.#session;
-    const compare =
-      this.#flags.ifExists === "overwrite" ? [] : writes.map(({ key }) => ({ key, absent: true }) as const);
-    const puts = writes.map(({ key, value, ttlMs }) => ({ put: { key, value, ttlMs } }));
-    let hasExistingKey = false;
-    if (writes.length > 1 && (mayRead || compare.length === 0)) {
-      try {
-        // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
-        const { succeeded } = await this.#writeOnce(writes.length, (once) => client.txn({ compare, then: puts }, once));
-        if (succeeded) return writes.forEach(() => count("written"));
-        hasExistingKey = true;
-      } catch (error) {
-        if (!isQuorateError(error) || error.outcome !== "not-applied" || this.#interruption?.aborted) throw error;
-      }
+  async #storePage(sender: PageSender, page: Page, { mayRead }: Plan, count: Count): Promise<void> {
+    let [writes, written] = [page.writes, 0];
+    if (this.#readsFirst) writes = await this.#keepAbsent(writes, count, (write) => this.#predictResult(write));
+    while (writes.length > 0) {
+      const refused = new Map<Write, Sent>();
+      await sender.send(writes, (write, result) => {
+        if (result !== "written") return void refused.set(write, result);
+        written++;
+        count(result);
+      });
+      // A key that was deleted or has expired since is sent again.
+      writes = await this.#keepAbsent([...refused.keys()], count, async (write) => {
+        if (mayRead && refused.get(write) === "found" && (await this.#hasValue(write))) return "applied";
+        return this.#flags.ifExists === "skip" ? "skippedExisting" : await this.#predictResult(write);
+      });
     }
-    await forEachConcurrently(writes, perWrite, async (write) => {
-      // A read is cheaper than a refused write, which leaves an idempotency record.
-      const result = hasExistingKey ? await this.#predictResult(write) : "written";
-      count(result === "written" ? await this.#store(write) : result);
-    });
+    this.#readsFirst = mayRead && written < page.writes.length / 2;
   }
 
-  /**
-   * Sends a write of this many keys with an idempotency key. The client may then retry it, and a stalled node cannot
-   * apply its copy afterwards. If the outcome still is unknown, the import ends (R81).
-   */
-  async #writeOnce<Result>(
-    keys: number,
-    send: (options: CallOptions & OnceOptions) => Promise<Result>,
-  ): Promise<Result> {
-    try {
-      return await send({
-        idempotencyKey: randomUUID(),
-        timeoutMs: this.#session.timeoutMs,
-        signal: this.#interruption,
-      });
-    } catch (error) {
-      if (isQuorateError(error) && error.outcome === "unknown") this.#uncertain += keys;
-      throw error;
-    }
+  /** Counts the writes whose keys exist, and returns the others. `applied` is a key that an earlier attempt has written. */
+  async #keepAbsent(
+    writes: readonly Write[],
+    count: Count,
+    predict: (write: Write) => Promise<keyof Counts | "applied">,
+  ): Promise<readonly Write[]> {
+    const absent: Write[] = [];
+    await forEachConcurrently(writes, perWrite, async (write) => {
+      const result = await predict(write);
+      if (result === "written") absent.push(write);
+      else count(result === "applied" ? "written" : result);
+    });
+    return absent;
+  }
+
+  async #hasValue({ key, value }: Write): Promise<boolean> {
+    const { client, timeoutMs } = this.#session;
+    const existing = await client.get(key, { timeoutMs });
+    return existing !== undefined && value.equals(existing.value);
   }
 
   async #mayConflict({ total, commonPrefix }: Plan): Promise<boolean> {
@@ -158,10 +153,9 @@ class Importer {
   async #checkConflicts(plan: Plan): Promise<void> {
     const line = createCountLine(this.#session.shell, "compared", "keys");
     let done = 0;
-    await forEachConcurrently(plan.writes(), perWrite, async (write) => {
-      await this.#compareWithStored(write);
-      line.show(++done, plan.total);
-    }).finally(() => line.finish());
+    const count = (): void => line.show(++done, plan.total);
+    const compare = (page: Page): Promise<void> => this.#comparePage(page, count);
+    await forEachConcurrently(toPages(plan.writes()), perPage, compare).finally(() => line.finish());
   }
 
   /** Predicts the result of a write, and rejects a key that has the same value, but a TTL on only one side. */
@@ -194,30 +188,10 @@ class Importer {
     throw new RejectedRecord("KEY_EXISTS", write.position, message, existingKeyAdvice);
   }
 
-  async #store(write: Write): Promise<keyof Counts> {
-    const { client } = this.#session;
-    // With an explicit expiry, the condition needs no read permission.
-    const { key, value, ttlMs = Number.POSITIVE_INFINITY } = write;
-    const { ifExists } = this.#flags;
-    for (;;) {
-      try {
-        await this.#writeOnce(1, (once) =>
-          client.put(key, value, { ifAbsent: ifExists !== "overwrite", ttlMs, ...once }),
-        );
-        return "written";
-      } catch (error) {
-        if (!isQuorateError(error) || error.reason !== "KEY_EXISTS") throw error;
-      }
-      const result = ifExists === "skip" ? "skippedExisting" : await this.#predictResult(write);
-      // If the result is "written", the key was deleted or expired since the put, so try again.
-      if (result !== "written") return result;
-    }
-  }
-
   /** Adds the position in the input, and what has been written, to an error. */
   #toCommandError(error: unknown): unknown {
     const { written } = this.#counts;
-    const uncertain = this.#uncertain;
+    const uncertain = this.#sender?.uncertain ?? 0;
     const isPartial = this.#flags.dryRun !== true && written + uncertain > 0;
     const progress = isPartial
       ? `keys written: ${written}${uncertain > 0 ? `, and possibly ${uncertain} more` : ""}`

@@ -84,6 +84,7 @@ export function quoteKey(key: string): string {
 }
 
 function applyPrefixFlags(key: Buffer, { prefix = "", destPrefix }: MappingFlags): Buffer | undefined {
+  if (prefix === "" && destPrefix === undefined) return key;
   const wanted = Buffer.from(prefix);
   if (!key.subarray(0, wanted.length).equals(wanted)) return undefined;
   return destPrefix === undefined ? key : Buffer.concat([Buffer.from(destPrefix), key.subarray(wanted.length)]);

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { type Client, type ListOptions, connect } from "@quorate/client";
+import { type Client, type ImportedPage, type ListOptions, connect } from "@quorate/client";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it } from "vitest";
 import { addAdministrator, createTestNodes } from "../../../embedded/cluster.test-support.ts";
@@ -282,69 +282,121 @@ describe("quorate import", () => {
     const interrupt = new AbortController();
     let pages = 0;
     const interrupting = withClientOverrides((real) => ({
-      async txn(...args) {
-        if (++pages === 7) interrupt.abort();
-        return await real.txn(...args);
+      async importPage(...args) {
+        if (++pages === 6) interrupt.abort();
+        return await real.importPage(...args);
       },
     }));
     const given = { ...interrupting, interruption: interrupt.signal };
-    const { code, stderr } = await run(["import", "-", "-w", "json"], numberedEntries(1_000), given);
+    const { code, stderr } = await run(["import", "-", "-w", "json"], numberedEntries(1_500), given);
     const { reason, metadata } = (JSON.parse(stderr) as { error: { reason: string; metadata: Record<string, string> } })
       .error;
     expect([code, reason]).toEqual([6, "INTERRUPTED"]);
     const count = Object.keys(await readStoredKeys()).length;
     expect(count).toBeGreaterThanOrEqual(Number(metadata["written"]));
-    expect(count).toBeLessThanOrEqual(Math.min(999, Number(metadata["written"]) + Number(metadata["uncertain"])));
-    await importJson(numberedEntries(1_000));
-    expect(Object.keys(await readStoredKeys())).toHaveLength(1_000);
+    expect(count).toBeLessThanOrEqual(Math.min(1_499, Number(metadata["written"]) + Number(metadata["uncertain"])));
+    await importJson(numberedEntries(1_500));
+    expect(Object.keys(await readStoredKeys())).toHaveLength(1_500);
   });
 
-  it("writes a page of keys per transaction, and single keys only in a page where one exists", async () => {
+  /** Replaces the calls that have entries. `send` makes the real call. */
+  const withPages = (
+    replace: (send: () => Promise<ImportedPage>, ...args: Parameters<Client["importPage"]>) => Promise<ImportedPage>,
+  ) =>
+    withClientOverrides((real) => ({
+      importPage: (...args) =>
+        args[0].length === 0 ? real.importPage(...args) : replace(() => real.importPage(...args), ...args),
+    }));
+  const lose = () => Promise.reject(createClientError("OUTCOME_UNKNOWN", "unknown", 14));
+
+  it("sends each value once, in pages, and leaves no lease", async () => {
     await client.put("k1130", "old");
-    const [pages, singles] = [[] as number[], [] as string[]];
+    const pages: number[] = [];
     const counting = withClientOverrides((real) => ({
-      txn: (request, options) => (pages.push(request.then?.length ?? 0), real.txn(request, options)),
-      put(key, value, options) {
-        if (options?.ifAbsent === true) singles.push(key);
-        return real.put(key, value, options);
-      },
+      importPage: (entries, options) => (pages.push(entries.length), real.importPage(entries, options)),
+      put: () => Promise.reject(new Error("no key may be sent alone")),
     }));
     const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numberedEntries(300), counting);
     expect(JSON.parse(stdout)).toMatchObject({ written: 299, skippedExisting: 1 });
-    expect([pages, singles.length, singles.toSorted()[0]]).toEqual([[128, 128, 44], 127, "k1128"]);
+    expect([pages, await Array.fromAsync(client.leases.list())]).toEqual([[0, 256, 44], []]);
   });
 
-  it.each([
-    ["fail", 1],
-    ["fail", 3],
-    ["skip", 1],
-    ["skip", 3],
-    ["overwrite", 1],
-    ["overwrite", 3],
-  ])("with --if-exists %s, a late copy of a write of %i keys changes nothing (R81)", async (mode, keys) => {
+  it("stops sending values once most keys turn out to exist", async () => {
+    await importJson(numberedEntries(1_500));
+    let sent = 0;
+    const counting = withPages((send, entries) => ((sent += entries.length), send()));
+    const { stdout } = await run(
+      ["import", "-", "-w", "json", "--if-exists", "skip"],
+      numberedEntries(1_501),
+      counting,
+    );
+    expect([JSON.parse(stdout), sent]).toMatchObject([{ written: 1, skippedExisting: 1_500 }, 4 * 256 + 1]);
+  });
+
+  it.each(["fail", "skip", "overwrite"])(
+    "with --if-exists %s, a late copy of a page changes nothing once the page is repeated (R81)",
+    async (mode) => {
+      let late: (() => Promise<unknown>) | undefined;
+      const results: unknown[] = [];
+      const delaying = withPages(async (send, entries, { whileLease, ifAbsent } = {}) => {
+        if (late === undefined)
+          return ((late = () => client.importPage(entries, { whileLease, ifAbsent })), await lose());
+        const page = await send();
+        await client.deletePrefix("k");
+        results.push(await late().catch((error: unknown) => error));
+        return page;
+      });
+      expect((await run(["import", "-", "--if-exists", mode], numberedEntries(3), delaying)).code).toBe(0);
+      expect(results).toMatchObject([{ reason: "LEASE_NOT_FOUND", outcome: "not-applied" }]);
+      expect(await readStoredKeys()).toEqual({});
+    },
+  );
+
+  it.each(["fail", "skip", "overwrite"])("with --if-exists %s, counts a page whose response was lost", async (mode) => {
+    let pages = 0;
+    const lossy = withPages((send) => (++pages === 1 ? send().then(lose) : send()));
+    const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", mode], numberedEntries(3), lossy);
+    expect([JSON.parse(stdout), pages]).toMatchObject([{ written: 3, unchanged: 0, skippedExisting: 0 }, 2]);
+  });
+
+  it("continues after its lease has ended, and with the entries that remain", async () => {
+    const sent: number[] = [];
+    const hindered = withPages(async (send, entries, options) => {
+      sent.push(entries.length);
+      if (sent.length === 1) await client.leases.revoke(options?.whileLease ?? "");
+      if (sent.length !== 2) return await send();
+      return { ...(await client.importPage(entries.slice(0, 1), options)), remaining: [1, 2] };
+    });
+    const { stdout } = await run(["import", "-", "-w", "json"], numberedEntries(3), hindered);
+    expect([JSON.parse(stdout), sent]).toMatchObject([{ written: 3 }, [3, 3, 2]]);
+    expect(Object.keys(await readStoredKeys())).toHaveLength(3);
+  });
+
+  it("ends if the outcome of a page remains unknown (R81)", async () => {
+    let pages = 0;
+    const { code, stderr } = await run(
+      ["import", "-"],
+      numberedEntries(3),
+      withPages(() => (pages++, lose())),
+    );
+    expect([code, pages, stderr]).toEqual([6, 5, expect.stringContaining("possibly 3 more")]);
+  });
+
+  it("writes each key once, with an idempotency key, through a node that has no pages (R81)", async () => {
     const copies: (() => Promise<unknown>)[] = [];
-    const copying = withClientOverrides((real) => ({
-      txn: (request, options) => (copies.push(() => client.txn(request, options)), real.txn(request, options)),
+    const older = withClientOverrides((real) => ({
+      importPage: () => Promise.reject(createClientError("INTERNAL", "not-applied", 12)),
       put(key, value, options) {
         if (options?.ifRevision === undefined) copies.push(() => client.put(key, value, options));
         return real.put(key, value, options);
       },
     }));
-    expect((await run(["import", "-", "--if-exists", mode], numberedEntries(keys), copying)).code).toBe(0);
-    await client.deletePrefix("k");
+    const large = toJsonLines({ key: "z", value: "v".repeat(valueBytesMax + 1) });
+    expect((await run(["import", "-"], numberedEntries(3) + large, older)).code).toBe(3);
+    expect((await run(["import", "-"], numberedEntries(3), older)).code).toBe(0);
+    expect(await client.deletePrefix("k")).toEqual({ deleted: 3 });
     for (const copy of copies) await copy();
-    expect([copies.length, await readStoredKeys()]).toEqual([1, {}]);
-  });
-
-  it.each([1, 3])("ends if the outcome of a write of %i keys remains unknown (R81)", async (keys) => {
-    let writes = 0;
-    const lose = () => (writes++, Promise.reject(createClientError("OUTCOME_UNKNOWN", "unknown", 14)));
-    const lossy = withClientOverrides((real) => ({
-      txn: lose,
-      put: (key, value, options) => (options?.ifRevision === undefined ? lose() : real.put(key, value, options)),
-    }));
-    const { code, stderr } = await run(["import", "-"], numberedEntries(keys), lossy);
-    expect([code, writes, stderr]).toEqual([6, 1, expect.stringContaining(`possibly ${keys} more`)]);
+    expect([copies.length, await readStoredKeys()]).toEqual([3, {}]);
   });
 
   it("skips existing keys for a user who may only write", async () => {
