@@ -284,7 +284,7 @@ describe("a client on a slow link completes", () => {
 
 const layeredCases = Object.entries({
   ...longCases,
-  "a REST put and get": cases["a REST put and get"],
+  ...Object.fromEntries(Object.entries(cases).filter(([name]) => name.includes("REST"))),
   "a backup": backup,
 });
 
@@ -332,6 +332,6 @@ it("a client of quorate-etcd on a slow link completes a put and a get", async ()
   const [key, value] = [Buffer.from("k"), randomBytes(1.5 * megabyte)];
   await expectSent(1.5, wires, () => etcd.call("put", { key, value }));
   await expectSent(1.5, wires, async () => {
-    expect(value.equals((await etcd.call("range", { key })).kvs[0].value)).toBe(true);
+    expect(value.equals((await etcd.call("range", { key })).kvs.at(0)!.value)).toBe(true);
   });
 });
