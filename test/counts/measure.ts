@@ -45,7 +45,9 @@ function printSites(title: string, sites: Sites, operations: number, top: number
 export async function printCounts({ top, only, isJson }: Options): Promise<void> {
   // The first runs create the keys, and V8 allocates while it compiles their functions.
   await runAllUnder((work) => work());
-  const bytes = await runAllUnder(countBytes);
+  // V8 now and then allocates about 150 kB for itself, so the lesser of two counts is taken.
+  const [first, second] = [await runAllUnder(countBytes), await runAllUnder(countBytes)];
+  const bytes = first.map((count, index) => Math.min(count, second[index]!));
   const calls = await runAllUnder(countCalls);
   const samples = top > 0 ? await runAllUnder(sampleBytes) : [];
   const promises = await runAllUnder(countPromises);
