@@ -24,8 +24,14 @@ export function runChange<Output>(
       if (!(result instanceof Error) && result.output instanceof LockedBy)
         return void transactions.waitForUnlockAsChange(key, result.output.lock, deadline).then(submit).catch(settle);
       const end = result instanceof Error ? result : unwrapResult(result as Applied<Bounded<Output>>, payloadBytesMax);
-      reportSlowOperation(core, "change", key, startedAt);
-      return end instanceof Error ? reject(end) : resolve(end);
+      if (end instanceof Error) reject(end);
+      else resolve(end);
+      try {
+        reportSlowOperation(core, "change", key, startedAt);
+      } catch (error) {
+        // The other operations of the round have left their queue, and are still to be settled.
+        core.ignoreOperationError(error);
+      }
     };
     const submit = (): void => proposer.change(key, bounded, submission, settle);
     if (bounds.hasSpace()) return submit();

@@ -36,6 +36,16 @@ async function start(lateMs: { now: number }) {
 }
 
 describe("slow operation reports", () => {
+  it("do not keep the operations of a round from ending if they throw", async () => {
+    const onOperation = (): never => {
+      throw new Error("the log is closed");
+    };
+    const delays: Delays = { operationMs: 0, onOperation, stepMs: Infinity, onStep: () => {} };
+    cluster = await startVirtualCluster(["a"], seed, { delays });
+    const puts = ["one", "two"].map((text) => cluster.put(cluster.node("a"), "k", text));
+    expect((await Promise.all(puts)).map(({ version }) => version)).toEqual([1, 2]);
+  });
+
   it("are made only for slow operations, and name the last store to respond in each step", async () => {
     const late = { now: 0 };
     const { operations, steps } = await start(late);
