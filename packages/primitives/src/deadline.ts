@@ -39,6 +39,18 @@ export function waitForCallback<Value>(
   });
 }
 
+/** Adds a callback to `waiters`. Resolves with the value that it is called with, or with undefined after `timeoutMs`. */
+export function waitAmong<Value>(
+  timers: Pick<Timers, "after">,
+  timeoutMs: number,
+  waiters: Set<(value: Value) => void>,
+): Promise<Value | undefined> {
+  return waitForCallback<Value>(timers, timeoutMs, (wake) => {
+    waiters.add(wake);
+    return () => void waiters.delete(wake);
+  });
+}
+
 /** Settles like `task`, or like `onTimeout` if that takes longer than `timeoutMs`. The task is not cancelled. */
 export function withTimeout<Result, Fallback = undefined>(
   timers: Pick<Timers, "after">,

@@ -52,3 +52,9 @@ export function checkOptions<Options extends object>(
   const problem = findOptionsProblem(options, names, path);
   if (problem !== undefined) throw new TypeError(problem);
 }
+
+/** Throws a RangeError unless `value` is an integer of at least `min`. */
+export function assertCount(name: string, value: number, min: number): void {
+  if (Number.isSafeInteger(value) && value >= min) return;
+  throw new RangeError(`${name} must be an integer of at least ${min}, got ${value}`);
+}

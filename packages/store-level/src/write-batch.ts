@@ -1,7 +1,7 @@
+import { assertCount } from "@quorate/primitives";
 import type { StoreBatch } from "@quorate/synod/store";
 import type { SpaceReclaimer } from "./disk-space/reclaim.ts";
 import type { Change } from "./leveldb/database.ts";
-import { assertCount } from "./records/assert-count.ts";
 import { indexGuards } from "./records/page.ts";
 import { type RecordCodec, encodeFormat, formatKey, kinds, batchRecordKey, encodeTextKey } from "./records/record.ts";
 import type { DiskReserve } from "./disk-space/reserve.ts";

@@ -1,4 +1,4 @@
-import { BoundedMap, MultiMap, fnv1a, waitForCallback } from "@quorate/primitives";
+import { BoundedMap, MultiMap, fnv1a, waitAmong } from "@quorate/primitives";
 import { type Ballot, type ProposerId, blockingTicket, formatBallot } from "@quorate/synod";
 import type { ControlBody, FencedBody, TicketBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
@@ -83,10 +83,7 @@ export class TicketTable {
   waitForRelease(ticket: Ballot, timeoutMs: number): Promise<void> {
     const waiters = this.#byTicket.get(formatBallot(ticket))?.waiters;
     if (waiters === undefined) return Promise.resolve();
-    return waitForCallback<void>(this.#clock, timeoutMs, (wake) => {
-      waiters.add(wake);
-      return () => void waiters.delete(wake);
-    });
+    return waitAmong<void>(this.#clock, timeoutMs, waiters);
   }
 
   stop(): void {

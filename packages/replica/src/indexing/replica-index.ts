@@ -1,4 +1,4 @@
-import { BoundedMap, MultiMap, waitForCallback, withDeadline, checkOptions } from "@quorate/primitives";
+import { BoundedMap, MultiMap, waitAmong, withDeadline, checkOptions } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
@@ -96,12 +96,7 @@ export class ReplicaIndex implements LocalIndex {
 
   async whenReady(deadline: number): Promise<void> {
     const { clock } = this.#options;
-    if (this.#source?.isReady === false) {
-      await waitForCallback<void>(clock, deadline - clock.now(), (wake) => {
-        this.#waiters.add(wake);
-        return () => this.#waiters.delete(wake);
-      });
-    }
+    if (this.#source?.isReady === false) await waitAmong<void>(clock, deadline - clock.now(), this.#waiters);
     if (!this.status.isReady) throw this.#notReadyError();
   }
 

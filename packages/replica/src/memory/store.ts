@@ -1,4 +1,5 @@
 import { levelFields } from "@quorate/membership/internal";
+import { assertCount } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 // The main entry point exports its class as a CommonJS `default`, which Node.js and bundlers import differently.
 import { BTreeEx } from "sorted-btree/extended/index.js";
@@ -199,9 +200,4 @@ function cloneRegister({ promised, accepted, value }: Register): Register {
 function requireWellFormed(key: string): string {
   if (key.isWellFormed()) return key;
   throw new TypeError(`key must be well-formed Unicode, but ${JSON.stringify(key)} has an unpaired surrogate`);
-}
-
-function assertCount(name: string, value: number, min: number): void {
-  if (Number.isSafeInteger(value) && value >= min) return;
-  throw new RangeError(`${name} must be an integer of at least ${min}, got ${value}`);
 }

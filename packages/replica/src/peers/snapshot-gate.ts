@@ -1,6 +1,6 @@
 import type { Configuration } from "@quorate/membership";
 import { snapshotStoresOf, mayStartRounds } from "@quorate/membership/internal";
-import { waitForCallback } from "@quorate/primitives";
+import { waitAmong } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import type { Gate } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
@@ -48,10 +48,7 @@ export class SnapshotGate implements Gate {
 
   async waitUntilOpen(untilMs: number): Promise<boolean> {
     if (!this.#isOpen && !this.#isSuperseded) {
-      await waitForCallback<void>(this.#clock, untilMs - this.#clock.now(), (wake) => {
-        this.#waiting.add(wake);
-        return () => this.#waiting.delete(wake);
-      });
+      await waitAmong<void>(this.#clock, untilMs - this.#clock.now(), this.#waiting);
     }
     return this.#isOpen && !this.#isSuperseded;
   }

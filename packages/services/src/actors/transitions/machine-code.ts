@@ -1,9 +1,8 @@
-import { messageOf } from "@quorate/primitives";
+import { messageOf, waitAmong } from "@quorate/primitives";
 import type { Change } from "@quorate/replica";
 import type { BaseContext } from "../../store/base/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import { formatDurationMs } from "../../store/base/units.ts";
-import { waitAmong } from "../../store/base/waiters.ts";
 import { type CodeStatus, type MachineVersion, versionsOf } from "../../cluster/health/condition.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";

@@ -1,6 +1,6 @@
+import { waitAmong } from "@quorate/primitives";
 import { type Replica, defaultReplicaLimits } from "@quorate/replica";
 import type { BaseContext } from "../../store/base/context.ts";
-import { waitAmong } from "../../store/base/waiters.ts";
 
 /** Shorter than a client's default timeout, which leaves it time to use another node. */
 const stalledMs = 3_000;

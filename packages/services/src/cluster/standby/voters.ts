@@ -1,4 +1,5 @@
 import { votersIn } from "@quorate/membership/internal";
+import { waitAmong } from "@quorate/primitives";
 import { type HeartbeatRequest, type HeartbeatResponseReceived, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import type { Access } from "../../store/auth/access.ts";
@@ -12,7 +13,6 @@ import type { Connect } from "./port.ts";
 import { type Callee, callUnary } from "./unary.ts";
 import { fromWireView, viewOf } from "./view.ts";
 import { type ConnectionOwner, VoterConnection } from "./voter-connection.ts";
-import { waitAmong } from "../../store/base/waiters.ts";
 
 /** The pause before a call goes to a voter that has already rejected it. */
 const pauseMs = 50;

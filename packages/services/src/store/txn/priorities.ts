@@ -1,7 +1,7 @@
+import { waitAmong } from "@quorate/primitives";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import type { Clock, Intent, Intents } from "@quorate/replica";
 import { tuning } from "@quorate/replica/internal";
-import { waitAmong } from "../base/waiters.ts";
 
 /** Identifies the attempts of one read-modify-write. */
 export type Retry = NonNullable<Txn<TxnStep>["retry"]>;

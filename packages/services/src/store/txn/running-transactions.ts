@@ -1,6 +1,6 @@
+import { waitAmong } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { waitAmong } from "../base/waiters.ts";
 
 /** The transactions that use one register at one member. */
 interface Users {
