@@ -5,6 +5,7 @@ import { compareKeys, isReserved, reservedEnd } from "./encoding/keys.ts";
 import type { AcceptorStore, StorePage } from "./api/ports.ts";
 import type { RegisterPage, RegistersQuery, StoredContent, StoredRegister } from "./api/replica.ts";
 import { encodeText } from "./encoding/text.ts";
+import { higherOf } from "./indexing/positions.ts";
 
 /** Throws INVALID_ARGUMENT if the query is invalid. */
 export function checkQuery({ prefix, after, entriesMax }: RegistersQuery, keyBytesMax: number): void {
@@ -32,7 +33,7 @@ export async function readPage(
   // The store lists only keys above a given one, so the key that equals the prefix is read separately.
   const isFirst = after === undefined || compareKeys(after, prefix) < 0;
   const [exactMatch] = isFirst && prefix !== "" ? await store.get([prefix]) : [];
-  const { entries, last } = await store.list(maxKey(isFirst ? prefix : after, reservedEnd), entriesMax, bytesMax);
+  const { entries, last } = await store.list(higherOf(isFirst ? prefix : after, reservedEnd), entriesMax, bytesMax);
   const found = [...(exactMatch === undefined ? [] : [[prefix, exactMatch] as const]), ...entries];
   const wanted = found.filter(([key]) => key.startsWith(prefix));
   return {
@@ -68,8 +69,4 @@ function optionalFieldsOf({ payload, tag, transactionState }: Envelope): Partial
 function summarizeContent(key: string, envelope: Envelope, collection: GarbageCollector): StoredContent {
   if (envelope.payload === undefined) return { kind: "deleted", collection: collection.collectionStateOf(key) };
   return { kind: "value", revision: revisionOf(envelope), version: envelope.version };
-}
-
-function maxKey(a: string, b: string): string {
-  return compareKeys(a, b) < 0 ? b : a;
 }

@@ -26,7 +26,7 @@ export const clients: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/transactions/single-key.ts",
-        from: " && a.version === b.version && a.tag === b.tag && isSameBytes(a.payload, b.payload)",
+        from: " && a.version === b.version && a.tag === b.tag && sameBytes(a.payload, b.payload)",
         to: "",
       },
     ],

@@ -217,7 +217,7 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/encoding/digest.ts",
-        from: "    hash.number(counter);\n    hash.text(proposer);\n",
+        from: "    this.#addNumber(counter);\n    this.text(proposer);\n",
         to: "",
       },
     ],

@@ -147,7 +147,7 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/transactions/single-key.ts",
-        from: " && isSameBytes(a.payload, b.payload)",
+        from: " && sameBytes(a.payload, b.payload)",
         to: "",
       },
     ],

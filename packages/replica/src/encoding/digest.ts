@@ -17,14 +17,7 @@ export function isLive({ value }: Register): boolean {
  */
 export function digestOf(entries: StorePage["entries"]): number {
   const hash = new Hash();
-  for (const [key, register] of entries) {
-    if (!isLive(register)) continue;
-    const { epoch, counter, proposer } = register.accepted;
-    hash.text(key);
-    hash.number(epoch);
-    hash.number(counter);
-    hash.text(proposer);
-  }
+  for (const [key, register] of entries) if (isLive(register)) hash.keyAndBallot(key, register.accepted);
   return hash.digest;
 }
 
@@ -45,7 +38,14 @@ class Hash {
     for (let index = 0; index < text.length; index++) this.#addWord(text.charCodeAt(index));
   }
 
-  number(value: number): void {
+  keyAndBallot(key: string, { epoch, counter, proposer }: Ballot): void {
+    this.text(key);
+    this.#addNumber(epoch);
+    this.#addNumber(counter);
+    this.text(proposer);
+  }
+
+  #addNumber(value: number): void {
     this.#addWord(value >>> 0);
     this.#addWord(Math.floor(value / 2 ** 32));
   }
@@ -65,12 +65,9 @@ const modulus = 2 ** 52;
 export const emptySum = 1;
 
 /** A 52-bit hash of a key and its accepted ballot, which also identifies the value (R15). */
-export function hashKeyAndBallot(key: string, { epoch, counter, proposer }: Ballot): number {
+export function hashKeyAndBallot(key: string, ballot: Ballot): number {
   const hash = new Hash();
-  hash.text(key);
-  hash.number(epoch);
-  hash.number(counter);
-  hash.text(proposer);
+  hash.keyAndBallot(key, ballot);
   return Math.floor(hash.digest / 2);
 }
 

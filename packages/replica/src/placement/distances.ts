@@ -1,6 +1,7 @@
 import { dataQuorum, votersOf } from "@quorate/membership";
 import { type StoreId, majority } from "@quorate/synod";
 import { tuning } from "../api/tuning.ts";
+import { sameBytes } from "../encoding/bytes.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
@@ -70,9 +71,8 @@ export class Distances {
 
   /** Returns the response if a peer channel request asks for this node's distance to a quorum. */
   serve(request: Uint8Array): Uint8Array | undefined {
-    const isOurs =
-      request.length === distanceRequest.length && distanceRequest.every((byte, at) => byte === request[at]);
-    return isOurs ? encodeText(`${this.#ownQuorumDistance()} ${this.#options.latencyMs()}`) : undefined;
+    if (!sameBytes(request, distanceRequest)) return undefined;
+    return encodeText(`${this.#ownQuorumDistance()} ${this.#options.latencyMs()}`);
   }
 
   /** On a local network no voter is remote, so nothing is sent. */

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { type Envelope, emptyEnvelope } from "../encoding/envelope.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { outcomeUnknownError } from "./commit-attempt.ts";
+import { abandonedError } from "../operations/errors.ts";
 import { createLockingTransactions } from "./stubbed-transactions.test-support.ts";
 
 it("a transaction fails at its deadline even if the rounds that release its locks get no response", async () => {
@@ -40,7 +40,8 @@ it.each([
   const envelopes = new Map<string, Envelope>();
   let requests = 0;
   const runStep = async <Output>(key: string, step: TransactionStep<Output>) => {
-    if (++requests === lostRequest) throw outcomeUnknownError("later writes removed the record of this operation");
+    if (++requests === lostRequest)
+      throw abandonedError("unknown", "later writes removed the record of this operation");
     const result = step(envelopes.get(key) ?? emptyEnvelope, emptyEnvelope);
     const transactionState = result.kind === "mark" ? result.transactionState : envelopes.get(key)?.transactionState;
     envelopes.set(key, { ...emptyEnvelope, ...(transactionState && { transactionState }) });

@@ -130,11 +130,8 @@ export class LockResolver {
   /** Resolves a lock's transaction according to its primary key, and unlocks the key. */
   resolveLock(key: string, lock: Lock): Promise<void> {
     const name = `${lock.transaction} ${key}`;
-    const running = this.#resolutions.get(name);
-    if (running !== undefined) return running;
-    const resolution = this.#resolveLock(key, lock).finally(() => this.#resolutions.delete(name));
-    this.#resolutions.set(name, resolution);
-    return resolution;
+    const start = () => this.#resolveLock(key, lock).finally(() => this.#resolutions.delete(name));
+    return this.#resolutions.getOrInsertComputed(name, start);
   }
 
   /**

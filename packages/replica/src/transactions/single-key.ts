@@ -1,5 +1,6 @@
 import { type Change, type Current, type Decision, PendingDecision } from "../api/change.ts";
 import type { Resolution, Transform } from "../api/transaction.ts";
+import { sameBytes } from "../encoding/bytes.ts";
 import { checkKeys } from "./resolution.ts";
 
 /** The result of a transform, or the error that it threw. */
@@ -45,13 +46,7 @@ function copyOfCurrent({ payload, revision, version, tag }: Current): Current {
 /** Whether two contents are identical. A tentative revision alone does not prove that (R15). */
 export function isSameInput(a: Current | undefined, b: Current | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
-  return a.revision === b.revision && a.version === b.version && a.tag === b.tag && isSameBytes(a.payload, b.payload);
-}
-
-function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  if (a.length !== b.length) return false;
-  for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false;
-  return true;
+  return a.revision === b.revision && a.version === b.version && a.tag === b.tag && sameBytes(a.payload, b.payload);
 }
 
 /** Returns the transform's output, or throws the error that it threw. */

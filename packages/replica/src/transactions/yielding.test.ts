@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { noQuorumError } from "./commit-attempt.ts";
+import { timeoutError } from "../operations/errors.ts";
 import { createLockingTransactions } from "./stubbed-transactions.test-support.ts";
 
 describe("a local transaction that is withdrawn to be forwarded to the coordinator", () => {
@@ -11,7 +11,7 @@ describe("a local transaction that is withdrawn to be forwarded to the coordinat
     const transactions = createLockingTransactions(clock, {
       runStep: (key) => new Promise((_, reject) => (requested.push(key), pending.set(key, reject))),
       cancel(key) {
-        pending.get(key)?.(noQuorumError());
+        pending.get(key)?.(timeoutError("not-applied", false));
         pending.delete(key);
       },
     });
