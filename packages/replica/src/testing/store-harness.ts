@@ -1,5 +1,5 @@
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
-import { expectRejection } from "./store-samples.ts";
+import { acceptedRegister, expect, expectRejection } from "./store-samples.ts";
 
 /** A store and its storage, as used by one test of the conformance suite. */
 export interface StoreUnderTest {
@@ -70,4 +70,16 @@ export async function expectAllRejected(store: AcceptorStore, when: string): Pro
 export async function closeAndReopen(subject: StoreUnderTest, store: AcceptorStore): Promise<AcceptorStore> {
   await store.close();
   return await subject.reopen();
+}
+
+/** Writes the first batch of an open store: a register for each key, with the key as its value. */
+export async function writeKeys(store: AcceptorStore, keys: readonly string[]): Promise<void> {
+  const registers = keys.map((key) => [key, acceptedRegister(1, key)] as const);
+  await store.write({ ...empty, registers, registersTotal: keys.length });
+}
+
+/** Opens a store, and throws unless it is like a new one. */
+export async function expectBlank(store: AcceptorStore): Promise<void> {
+  expect(await store.open(), "head").toEqual({ sequence: 0, registers: 0, counter: 0, meta: new Map() });
+  expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
 }

@@ -1,3 +1,4 @@
+import { createRandom } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
 import { expect, listAllPages, acceptedRegister, sampleKeys, sortedKeys } from "./store-samples.ts";
@@ -16,7 +17,8 @@ interface Model {
  * seed determines the steps.
  */
 export async function checkAgainstModel(subject: { reopen(): Promise<AcceptorStore> }, seed: number): Promise<void> {
-  const below = createRandom(seed);
+  const random = createRandom(seed);
+  const below = (limit: number): number => Math.floor(random() * limit);
   const model: Model = { registers: new Map(), sequence: 0, counter: 0 };
   let store = await subject.reopen();
   await store.open();
@@ -50,7 +52,7 @@ function headOf({ registers, sequence, counter }: Model): object {
 async function expectContent(store: AcceptorStore, { registers }: Model, label: string): Promise<void> {
   expect(await store.get(keys), `${label}, get`).toEqual(keys.map((key) => registers.get(key)));
   const wanted = sortedKeys([...registers.keys()]).map((key) => [key, registers.get(key)]);
-  const { entries } = await listAllPages(store, 7, 1000, keys.length + 1);
+  const entries = await listAllPages(store, 7, 1000, keys.length + 1);
   expect(entries, `${label}, list`).toEqual(wanted);
 }
 
@@ -68,13 +70,4 @@ function randomBatch(model: Model, below: (limit: number) => number): StoreBatch
   model.sequence++;
   model.counter += below(5);
   return { registers, meta: [], counter: model.counter, registersTotal: model.registers.size };
-}
-
-/** A small linear congruential generator, which is sufficient for test steps and identical on every platform. */
-function createRandom(seed: number): (limit: number) => number {
-  let state = seed;
-  return (limit) => {
-    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-    return Math.floor((state / 2 ** 32) * limit);
-  };
 }

@@ -1,6 +1,6 @@
 import type { Ballot, Register } from "@quorate/synod";
 import { compareKeys } from "../encoding/keys.ts";
-import type { AcceptorStore } from "../api/ports.ts";
+import type { AcceptorStore, StorePage } from "../api/ports.ts";
 import { encodeText } from "../encoding/text.ts";
 import { assertDeepEqual } from "./same.ts";
 
@@ -44,12 +44,12 @@ export async function listAllPages(
   entriesMax: number,
   bytesMax: number,
   count: number,
-): Promise<{ readonly entries: readonly (readonly [string, Register])[] }> {
+): Promise<StorePage["entries"]> {
   const entries: (readonly [string, Register])[] = [];
   for (;;) {
     const page = await store.list(entries.at(-1)?.[0], entriesMax, bytesMax);
     entries.push(...page.entries);
-    if (page.last || entries.length >= count) return { entries };
+    if (page.last || entries.length >= count) return entries;
     if (page.entries.length === 0)
       throw new Error(
         `the store returned an empty page after ${entries.length} entries without marking it as the last`,

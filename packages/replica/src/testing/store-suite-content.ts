@@ -1,5 +1,5 @@
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
-import { type StoreTest, type StoreTestBody, closeAndReopen, empty } from "./store-harness.ts";
+import { type StoreTest, type StoreTestBody, closeAndReopen, empty, expectBlank, writeKeys } from "./store-harness.ts";
 import { checkAgainstModel } from "./store-model.ts";
 import {
   acceptedRegister,
@@ -20,14 +20,7 @@ export function declareRegisterTests(test: StoreTest): void {
     async (_subject, store) => {
       await store.open();
       const [a, b] = [acceptedRegister(1, "a"), acceptedRegister(2, "b")];
-      await store.write({
-        ...empty,
-        registers: [
-          ["a", a],
-          ["b", b],
-        ],
-        registersTotal: 2,
-      });
+      await store.write({ ...empty, registers: Object.entries({ a, b }), registersTotal: 2 });
       expect(await store.get(["b", "none", "a", "b"])).toEqual([b, undefined, a, b]);
       expect(await store.get([])).toEqual([]);
     },
@@ -62,10 +55,7 @@ export function declareRegisterTests(test: StoreTest): void {
       if (snapshot === undefined) return;
       await write(["a", after], ["b", undefined], ["d", after]);
       expect(await snapshot.list(undefined, 2, 1000)).toEqual({
-        entries: [
-          ["a", before],
-          ["b", before],
-        ],
+        entries: Object.entries({ a: before, b: before }),
         last: false,
       });
       expect(await snapshot.list("b", 100, 1000)).toEqual({ entries: [["c", before]], last: true });
@@ -152,8 +142,7 @@ export function declareListTests(test: StoreTest): void {
       "\u{1f600}",
       "\u{10ffff}",
     ];
-    const registers = ordered.toReversed().map((key) => [key, acceptedRegister(1, key)] as const);
-    await store.write({ ...empty, registers, registersTotal: ordered.length });
+    await writeKeys(store, ordered.toReversed());
     const { entries } = await store.list(undefined, 100, 100_000);
     expect(entries.map(([key]) => key)).toEqual(ordered);
     expect((await store.list("\uffff", 1, 1)).entries[0]?.[0]).toEqual("\u{10000}");
@@ -174,8 +163,7 @@ export function declareListTests(test: StoreTest): void {
       [10 ** 6, 10 ** 6],
     ] as const) {
       const scope = entriesMax === 1 ? 50 : wanted.length;
-      const { entries } = await listAllPages(store, entriesMax, bytesMax, scope);
-      expect(entries).toEqual(wanted.slice(0, scope));
+      expect(await listAllPages(store, entriesMax, bytesMax, scope)).toEqual(wanted.slice(0, scope));
     }
   });
 
@@ -197,8 +185,7 @@ export function declareListTests(test: StoreTest): void {
 
   test("Listing", "a page reports whether it is the last, even if it is exactly full", async (_subject, store) => {
     await store.open();
-    const registers = ["a", "b", "c"].map((key) => [key, acceptedRegister(1, key)] as const);
-    await store.write({ ...empty, registers, registersTotal: 3 });
+    await writeKeys(store, ["a", "b", "c"]);
     for (const [after, entriesMax, last] of [
       [undefined, 2, false],
       [undefined, 3, true],
@@ -217,16 +204,8 @@ export function declareListTests(test: StoreTest): void {
     "a listing starts after the key `after`, even if that key is missing, and skips deleted keys",
     async (_subject, store) => {
       await store.open();
-      const registers = ["a", "b", "c", "d"].map((key) => [key, acceptedRegister(1, key)] as const);
-      await store.write({ ...empty, registers, registersTotal: 4 });
-      await store.write({
-        ...empty,
-        registers: [
-          ["c", undefined],
-          ["never", undefined],
-        ],
-        registersTotal: 3,
-      });
+      await writeKeys(store, ["a", "b", "c", "d"]);
+      await store.write({ ...empty, registers: Object.entries({ c: undefined, never: undefined }), registersTotal: 3 });
       const keysAfter = async (after: string) => (await store.list(after, 10, 10 ** 6)).entries.map(([key]) => key);
       expect(await keysAfter("a")).toEqual(["b", "d"]);
       expect(await keysAfter("aa")).toEqual(["b", "d"]);
@@ -237,8 +216,7 @@ export function declareListTests(test: StoreTest): void {
 
   test("Listing", "a listing may stop at its upper bound, but omits no key below it", async (_subject, store) => {
     await store.open();
-    const registers = ["a", "b", "c", "d"].map((key) => [key, acceptedRegister(1, key)] as const);
-    await store.write({ ...empty, registers, registersTotal: 4 });
+    await writeKeys(store, ["a", "b", "c", "d"]);
     for (const end of ["b", "c", "cc", "e"]) {
       const { entries, last } = await store.list("a", 10, 10 ** 6, end);
       const needed = entries.flatMap(([key]) => (key < end ? [key] : []));
@@ -308,8 +286,7 @@ export function declareOptionalTests(test: StoreTest): void {
   test("Optional methods", "lastKeys returns the highest keys of a range, in descending order", async (_, store) => {
     await store.open();
     if (store.lastKeys === undefined) return;
-    const registers = ["a", "b", "c", "\uffff", "\u{10000}"].map((key) => [key, acceptedRegister(1, key)] as const);
-    await store.write({ ...empty, registers, registersTotal: registers.length });
+    await writeKeys(store, ["a", "b", "c", "\uffff", "\u{10000}"]);
     expect(await store.lastKeys("", undefined, 2), "the last two keys").toEqual(["\u{10000}", "\uffff"]);
     expect(await store.lastKeys("a", "c", 10), "the keys from a to c").toEqual(["b", "a"]);
   });
@@ -317,9 +294,7 @@ export function declareOptionalTests(test: StoreTest): void {
   test("Optional methods", "probe changes neither a record nor the sequence number", async (subject, store) => {
     await store.open();
     await store.probe?.();
-    const again = await closeAndReopen(subject, store);
-    expect(await again.open(), "head").toEqual({ sequence: 0, registers: 0, counter: 0, meta: new Map() });
-    expect(await again.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
+    await expectBlank(await closeAndReopen(subject, store));
   });
 
   test("Optional methods", "room and largestBytesAtOpen return a state and a size at once", async (_, store) => {

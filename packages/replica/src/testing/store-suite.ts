@@ -8,7 +8,14 @@ import {
   declareRegisterTests,
 } from "./store-suite-content.ts";
 import { declareCrashTests, declareFailureTests } from "./store-suite-faults.ts";
-import { type StoreTest, type StoreUnderTest, empty, closeAndReopen, expectAllRejected } from "./store-harness.ts";
+import {
+  type StoreTest,
+  type StoreUnderTest,
+  empty,
+  closeAndReopen,
+  expectAllRejected,
+  expectBlank,
+} from "./store-harness.ts";
 
 /** Declares tests for each rule that {@link AcceptorStore} states. A test's name and its failure start with that rule. */
 export function acceptorStoreSuite(runner: TestRunner, create: () => Promise<StoreUnderTest>): void {
@@ -41,10 +48,8 @@ export function acceptorStoreSuite(runner: TestRunner, create: () => Promise<Sto
 
 function declareLifecycleTests(test: StoreTest): void {
   test("Head", "a new store is empty, and opening it writes nothing", async (subject, store) => {
-    const nothing = { sequence: 0, registers: 0, counter: 0, meta: new Map() };
-    expect(await store.open(), "head").toEqual(nothing);
-    expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
-    expect(await (await closeAndReopen(subject, store)).open(), "head").toEqual(nothing);
+    await expectBlank(store);
+    await expectBlank(await closeAndReopen(subject, store));
   });
 
   test("Head", "everything that a batch wrote persists after the store is reopened", async (subject, store) => {
@@ -79,9 +84,7 @@ function declareLifecycleTests(test: StoreTest): void {
     await store.write({ registers, meta: [["identity", bytesOf("me")]], counter: 9, registersTotal: 300, level: 2 });
     await store.erase();
     expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
-    const again = await closeAndReopen(subject, store);
-    expect(await again.open(), "head").toEqual({ sequence: 0, registers: 0, counter: 0, meta: new Map() });
-    expect(await again.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
+    await expectBlank(await closeAndReopen(subject, store));
   });
 
   test(
@@ -166,29 +169,13 @@ function declareHeadTests(test: StoreTest): void {
       await store.open();
       await store.write({
         ...empty,
-        meta: [
-          ["kept", bytesOf("1")],
-          ["gone", bytesOf("1")],
-          ["empty", bytesOf("")],
-        ],
+        meta: Object.entries({ kept: bytesOf("1"), gone: bytesOf("1"), empty: bytesOf("") }),
       });
-      await store.write({
-        ...empty,
-        meta: [
-          ["kept", bytesOf("2")],
-          ["gone", undefined],
-          ["never", undefined],
-        ],
-      });
+      await store.write({ ...empty, meta: Object.entries({ kept: bytesOf("2"), gone: undefined, never: undefined }) });
       expect(await store.get(["kept"])).toEqual([undefined]);
       expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
       const { meta } = await (await closeAndReopen(subject, store)).open();
-      expect({ meta }).toEqual({
-        meta: new Map([
-          ["kept", bytesOf("2")],
-          ["empty", bytesOf("")],
-        ]),
-      });
+      expect({ meta }).toEqual({ meta: new Map(Object.entries({ kept: bytesOf("2"), empty: bytesOf("") })) });
     },
   );
 
@@ -209,10 +196,7 @@ function declareHeadTests(test: StoreTest): void {
       await store.open();
       await store.write({
         ...empty,
-        registers: [
-          ["a", acceptedRegister(1, "x")],
-          ["b", acceptedRegister(1, "x")],
-        ],
+        registers: Object.entries({ a: acceptedRegister(1, "x"), b: acceptedRegister(1, "x") }),
         counter: 7,
         registersTotal: 2,
       });

@@ -50,43 +50,35 @@ type Test = (name: string, body: (bed: TransportBed) => Promise<void>) => void;
 
 function declareConnectionTests(test: Test): void {
   test("delivers a frame, and delivers the response on the same connection", async (bed) => {
-    const requester = new Mailbox(bed.clock);
-    const responder = new Mailbox(bed.clock);
-    const { transport } = await bed.start(requester.receive);
-    const peer = await bed.start(responder.receive);
-    transport.connect(peer.address).send(numberedFrame(1));
-    const request = await responder.next();
+    const { link, replies, mailbox } = await connectPeers(bed);
+    link.send(numberedFrame(1));
+    const request = await mailbox.next();
     assertDeepEqual(request.frame, numberedFrame(1), "the question");
     request.from.send(numberedFrame(2));
-    const response = await requester.next();
+    const response = await replies.next();
     assertDeepEqual(response.frame, numberedFrame(2), "the answer");
     response.from.send(numberedFrame(3));
-    assertDeepEqual((await responder.next()).frame, numberedFrame(3), "the second question");
+    assertDeepEqual((await mailbox.next()).frame, numberedFrame(3), "the second question");
   });
 
   test("reports peer protocol version 9 at both ends of a connection", async (bed) => {
-    const [requester, responder] = [new Mailbox(bed.clock), new Mailbox(bed.clock)];
-    const { transport } = await bed.start(requester.receive);
-    const link = transport.connect((await bed.start(responder.receive)).address);
+    const { link, replies, mailbox } = await connectPeers(bed);
     link.send(numberedFrame(1));
-    const { from } = await responder.next();
+    const { from } = await mailbox.next();
     from.send(numberedFrame(2));
-    const problem = checkProtocols(from) ?? checkProtocols((await requester.next()).from) ?? checkProtocols(link);
+    const problem = checkProtocols(from) ?? checkProtocols((await replies.next()).from) ?? checkProtocols(link);
     if (problem !== undefined) throw new Error(problem);
   });
 
   test("returns the same connection for the same address", async (bed) => {
-    const { transport } = await bed.start(new Mailbox(bed.clock).receive);
-    const peer = await bed.start(new Mailbox(bed.clock).receive);
-    assertDeepEqual(transport.connect(peer.address) === transport.connect(peer.address), true, "sameness");
+    const { transport, peer, link } = await connectPeers(bed);
+    assertDeepEqual(transport.connect(peer.address) === link, true, "sameness");
   });
 }
 
 function declareDeliveryTests(test: Test): void {
   test("delivers many frames in order", async (bed) => {
-    const mailbox = new Mailbox(bed.clock);
-    const { transport } = await bed.start(new Mailbox(bed.clock).receive);
-    const link = transport.connect((await bed.start(mailbox.receive)).address);
+    const { link, mailbox } = await connectPeers(bed);
     const count = 1_000;
     for (let number = 1; number <= count; number++) link.send(numberedFrame(number));
     for (let number = 1; number <= count; number++) {
@@ -102,9 +94,7 @@ function declareDeliveryTests(test: Test): void {
   });
 
   test("delivers every kind of message unchanged", async (bed) => {
-    const mailbox = new Mailbox(bed.clock);
-    const { transport } = await bed.start(new Mailbox(bed.clock).receive);
-    const link = transport.connect((await bed.start(mailbox.receive)).address);
+    const { link, mailbox } = await connectPeers(bed);
     for (const message of sampleMessages) link.send(frameWith([message]));
     for (const message of sampleMessages) {
       assertDeepEqual((await mailbox.next()).frame, frameWith([message]), `${message.kind} ${message.body.kind}`);
@@ -112,24 +102,18 @@ function declareDeliveryTests(test: Test): void {
   });
 
   test("delivers all kinds of message in one frame, and a frame without cluster, store and configuration ids", async (bed) => {
-    const mailbox = new Mailbox(bed.clock);
-    const { transport } = await bed.start(new Mailbox(bed.clock).receive);
-    const link = transport.connect((await bed.start(mailbox.receive)).address);
-    const frame = { ...frameWith(sampleMessages), floorCounter: 2 ** 40 };
-    link.send(frame);
-    assertDeepEqual((await mailbox.next()).frame, frame, "the frame");
+    await expectArrival(bed, { ...frameWith(sampleMessages), floorCounter: 2 ** 40 });
     await expectArrival(bed, probeFrame);
   });
 
   test("shares no memory between sender and receiver", async (bed) => {
-    const mailbox = new Mailbox(bed.clock);
-    const { transport } = await bed.start(new Mailbox(bed.clock).receive);
+    const { link, mailbox } = await connectPeers(bed);
     const value = Uint8Array.of(1, 2, 3);
     const ballot = { epoch: 1, counter: 1, proposer: probeFrame.from.process };
     const messages: Message[] = [
       { kind: "question", attempt: 1, body: { kind: "accept", key: "k", ballot, value, next: undefined } },
     ];
-    transport.connect((await bed.start(mailbox.receive)).address).send(frameWith(messages));
+    link.send(frameWith(messages));
     value.fill(9);
     messages.pop();
     const [message] = (await mailbox.next()).frame.messages;
@@ -149,10 +133,7 @@ function declareFailureTests(test: Test): void {
   });
 
   test("reconnects to a peer after the peer restarts", async (bed) => {
-    const before = new Mailbox(bed.clock);
-    const { transport } = await bed.start(new Mailbox(bed.clock).receive);
-    const peer = await bed.start(before.receive);
-    const link = transport.connect(peer.address);
+    const { peer, link, mailbox: before } = await connectPeers(bed);
     link.send(numberedFrame(1));
     const { from } = await before.next();
     await peer.stop();
@@ -165,10 +146,7 @@ function declareFailureTests(test: Test): void {
   });
 
   test("does not throw on a send after close", async (bed) => {
-    const mailbox = new Mailbox(bed.clock);
-    const { transport } = await bed.start(new Mailbox(bed.clock).receive);
-    const peer = await bed.start(mailbox.receive);
-    const link = transport.connect(peer.address);
+    const { transport, peer, link, mailbox } = await connectPeers(bed);
     link.send(numberedFrame(1));
     const { from } = await mailbox.next();
     await transport.close();
@@ -185,10 +163,17 @@ function numberedFrame(number: number): Frame {
   return frameWith([{ kind: "question", attempt: number, body: { kind: "read", key: `key-${number}` } }], number);
 }
 
+/** Starts two peers and connects the first to the second. They receive into `replies` and `mailbox`, respectively. */
+async function connectPeers(bed: TransportBed) {
+  const [replies, mailbox] = [new Mailbox(bed.clock), new Mailbox(bed.clock)];
+  const { transport } = await bed.start(replies.receive);
+  const peer = await bed.start(mailbox.receive);
+  return { transport, peer, link: transport.connect(peer.address), replies, mailbox };
+}
+
 async function expectArrival(bed: TransportBed, frame: Frame): Promise<void> {
-  const mailbox = new Mailbox(bed.clock);
-  const { transport } = await bed.start(new Mailbox(bed.clock).receive);
-  transport.connect((await bed.start(mailbox.receive)).address).send(frame);
+  const { link, mailbox } = await connectPeers(bed);
+  link.send(frame);
   assertDeepEqual((await mailbox.next()).frame, frame, "the frame");
 }
 
