@@ -1,10 +1,10 @@
 import { type WireReader, WireWriter, services } from "@quorate/protos/contract";
 import type * as wire from "@quorate/protos/contract";
-import { type ChangeRecord, isBallot } from "@quorate/replica";
 import { assertValidConfiguration } from "@quorate/replica/internal";
 import type {
   ResponseBody,
   Ballot,
+  ChangeRecord,
   Configuration,
   ConfigurationEntry,
   Member,
@@ -15,7 +15,7 @@ import type {
   StoreId,
 } from "@quorate/replica";
 import { type Processes, processAt } from "./body-codec.ts";
-import { requireField } from "./round-codec.ts";
+import { checkBallot, requireField } from "./round-codec.ts";
 import { fromWireName, reasons, stages } from "./enums.ts";
 
 /** Reused for every field that the schema-driven codec reads. */
@@ -235,9 +235,7 @@ function decodeMember({ name, storeId, peerUrl }: wire.MemberReceived): Member {
 
 function decodeBallot(received: wire.BallotReceived | null | undefined, processes: Processes): Ballot {
   const { epoch, counter, proposer } = requireField(received, "ballot");
-  const ballot = { epoch, counter, proposer: processAt(proposer, processes) };
-  if (isBallot(ballot)) return ballot;
-  throw new Error(`malformed peer message: ballot ${epoch}.${counter} is out of range`);
+  return checkBallot({ epoch, counter, proposer: processAt(proposer, processes) });
 }
 
 /** Validates an integer that was encoded as a double. */
