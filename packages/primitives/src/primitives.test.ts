@@ -64,6 +64,15 @@ describe("BoundedMap", () => {
     expect(Object.fromEntries(map)).toEqual({ a: 3, c: 4 });
   });
 
+  it("keeps its bound when entries are inserted by a lookup", () => {
+    const map = new BoundedMap<string, number>(2);
+    expect([map.getOrInsert("a", 1), map.getOrInsertComputed("b", () => 2), map.getOrInsert("a", 3)]).toEqual([
+      1, 2, 1,
+    ]);
+    map.getOrInsertComputed("c", () => 4);
+    expect(Object.fromEntries(map)).toEqual({ b: 2, c: 4 });
+  });
+
   it("counts an entry with a long key as several, and keeps the newest in any case", () => {
     const map = new BoundedMap<string, number>(16);
     for (let index = 0; index < 16; index++) map.set(`${index}`.padEnd(1_000), index);

@@ -21,6 +21,19 @@ export class WeightedMap<Key, Value> extends Map<Key, Value> {
     return this;
   }
 
+  // The inherited versions of these two methods insert without calling `set`.
+  override getOrInsert(key: Key, value: Value): Value {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
+  override getOrInsertComputed(key: Key, create: (key: Key) => Value): Value {
+    const known = this.get(key);
+    if (known !== undefined || this.has(key)) return known as Value;
+    const value = create(key);
+    this.set(key, value);
+    return value;
+  }
+
   override delete(key: Key): boolean {
     const isDeleted = super.delete(key);
     if (isDeleted) this.#weight -= keyWeight(key);
