@@ -33,6 +33,7 @@ export { inFlightBatchNumbers, upgradeStepNames } from "./coordinator/change-sta
 export { failoverLimits, heartbeatMs } from "./failover.ts";
 export { defaultRetainedEntries } from "./history.ts";
 export { levelFields, isOutdated } from "./level.ts";
+export { type MergeablePage, type MergedKey, lowestEndOf, mergePages, pageAbove } from "./merge-pages.ts";
 export { checkExpectedEpoch } from "./plan.ts";
 export { canFailOver, majorityOfVoters, roleFields, suspendedIn, votersIn } from "./roles.ts";
 export { firstTrustedEpoch, isScanComplete, mayCopy } from "./trusted-ballots.ts";

@@ -65,16 +65,7 @@ export const copies: readonly Mutant[] = [
     rule: "R6",
     breaks: "the value from the store that sent values is copied although another store reported a higher ballot",
     rewrites: [
-      {
-        file: "packages/membership/src/coordinator/merge.ts",
-        from: "    if (order > 0) ballot = accepted;",
-        to: "    if (order > 0 && page.values !== undefined) ballot = accepted;",
-      },
-      {
-        file: "packages/membership/src/coordinator/merge.ts",
-        from: "    if (order > 0 || (order === 0 && value === undefined)) value = page.values?.[at];",
-        to: "    value ??= page.values?.[at];",
-      },
+      { file: "packages/membership/src/merge-pages.ts", from: "as Ballot, [], undefined]", to: "as Ballot, [], value]" },
     ],
     killer: byTest("packages/membership/src/coordinator/merge.test.ts", "appears only in a page without values"),
   },
@@ -131,9 +122,9 @@ export const copies: readonly Mutant[] = [
     breaks: "keys beyond the end of the shortest page count as scanned by a majority",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/merge.ts",
-        from: "compareByCodePoint(end, bound) < 0)) bound = end;",
-        to: "compareByCodePoint(end, bound) > 0)) bound = end;",
+        file: "packages/membership/src/merge-pages.ts",
+        from: ".toSorted(compareByCodePoint)[0]",
+        to: ".toSorted(compareByCodePoint).at(-1)",
       },
     ],
     killer: byTest("packages/membership/src/coordinator/merge.test.ts", "is the lowest end key of the scan pages"),

@@ -47,8 +47,8 @@ export const listing: readonly Mutant[] = [
     breaks: "a listing treats a key as missing from a store whose page ended before it",
     rewrites: [
       {
-        file,
-        from: "    if (least !== undefined && compareKeys(key, least) > 0) break;\n",
+        file: "packages/membership/src/merge-pages.ts",
+        from: " && isAtOrBelowBound(key, end)",
         to: "",
       },
     ],

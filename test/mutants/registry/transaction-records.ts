@@ -110,14 +110,14 @@ export const transactionRecords: readonly Mutant[] = [
     name: "catch-up-copies-recorded-value",
     rule: "M10, M12",
     breaks: "a new or returning voter gets a copy of a value that has a record in every page",
-    rewrites: [{ file: merge, from: "isFinished ? value : undefined", to: "value" }],
+    rewrites: [{ file: merge, from: "finished.length > 0 ? highest : undefined", to: "highest" }],
     killer: byTest(mergeTests, "always has a transaction record"),
   },
   {
     name: "recorded-store-gets-no-copy",
     rule: "M10, M12",
     breaks: "a finished value is not copied to the stores that still have its record",
-    rewrites: [{ file: merge, from: "=== key && !recorded.has(key)", to: "=== key" }],
+    rewrites: [{ file: merge, from: "!finished.includes(store)", to: "!holders.includes(store)" }],
     killer: byTest(mergeTests, "also to the stores that still have one"),
   },
   {

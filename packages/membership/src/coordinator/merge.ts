@@ -1,7 +1,8 @@
-import { type Ballot, type StoreId, compareBallots, isQuorum, sameBallot, zeroBallot } from "@quorate/synod";
+import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
 import type { Copies, ScanPage } from "../change.ts";
 import { type Joint, storesIn } from "../configuration.ts";
-import { compareByCodePoint, isAboveBound, isAscending, isAtOrBelowBound } from "../keys.ts";
+import { isAboveBound, isAscending, isAtOrBelowBound } from "../keys.ts";
+import { lowestEndOf, mergePages, pageAbove } from "../merge-pages.ts";
 import { majorityOfVoters, votersIn } from "../roles.ts";
 import { mayCopy } from "../trusted-ballots.ts";
 
@@ -34,15 +35,6 @@ interface Columns {
   readonly values: Uint8Array[];
 }
 
-/** A position in a store's page, and the copies that the store is missing. */
-interface Cursor {
-  readonly store: StoreId;
-  readonly page: ScanPage;
-  readonly recorded: ReadonlySet<string>;
-  readonly missing: Columns;
-  at: number;
-}
-
 /**
  * Merges pages that start at the same key, taking the highest ballot for each key, including tombstones (R6). It stops
  * at the lowest end of any page, because the keys beyond it are not covered by a majority (R5), or before the values to
@@ -53,26 +45,25 @@ export function mergeScanPages(
   joint: Joint,
   bytesMax: number = Number.POSITIVE_INFINITY,
 ): MergedRange {
-  let bound = lowestPageEnd(pages);
+  let bound = lowestEndOf(pages);
   const sendsAll = needsUnscannedStore(joint, [...pages.keys()]);
-  const byStore = new Map(
-    [...pages].map(([store, page]): [StoreId, Cursor] => [
-      store,
-      { store, page, recorded: new Set(page.recorded), missing: emptyColumns(), at: 0 },
-    ]),
-  );
-  const cursors = [...byStore.values()];
+  const recorded = new Map([...pages].map(([store, page]) => [store, new Set(page.recorded)]));
+  const lacking = new Map([...pages.keys()].map((store) => [store, emptyColumns()]));
   const copies = emptyColumns();
   const [rounds, roundBytes] = [[] as string[], [] as number[]];
   let [bytes, sentBytes, loadBytes] = [0, 0, 0];
   let previous: string | undefined;
   let lacksProof = false;
-  for (let key = lowestKey(cursors); key !== undefined && isAtOrBelowBound(key, bound); key = lowestKey(cursors)) {
-    const { ballot, value: found } = findHighestAccepted(cursors, key);
-    const isProven = mayCopy(joint, ballot, holdersOf(cursors, key, ballot));
+  for (const { key, ballot, holders, value: highest, largestBytes = 0 } of mergePages(pages)) {
+    // One store without a record proves that the value's transaction, if any, is finished (M5). A store that still has
+    // one needs the copy too, which makes it delete the record (M10).
+    const finished = holders.filter((store) => recorded.get(store)?.has(key) !== true);
+    const found = finished.length > 0 ? highest : undefined;
+    const isProven = mayCopy(joint, ballot, holders);
     const value = isProven ? found : undefined;
-    const size = key.length + (value?.length ?? largestSizeOf(cursors, key));
-    const isSent = value === undefined || sendsAll || !cursors.every((cursor) => holds(cursor, key, ballot));
+    // A round receives the value of every store, and sends one of them.
+    const size = key.length + (value?.length ?? largestBytes);
+    const isSent = value === undefined || sendsAll || finished.length < pages.size;
     if (isSent && loadBytes > 0 && loadBytes + size > bytesMax) {
       bound = previous;
       break;
@@ -87,13 +78,9 @@ export function mergeScanPages(
       append(copies, key, ballot, value);
       bytes += size;
       if (isSent) sentBytes += size;
-    }
-    for (const cursor of cursors) {
-      if (value !== undefined && !holds(cursor, key, ballot)) append(cursor.missing, key, ballot, value);
-      if (cursor.page.keys[cursor.at] === key) cursor.at++;
+      for (const [store, missing] of lacking) if (!finished.includes(store)) append(missing, key, ballot, value);
     }
   }
-  const lacking = new Map([...byStore].map(([store, { missing }]) => [store, missing]));
   return { bound, copies, lacking, rounds, roundBytes, lacksProof, bytes, sentBytes };
 }
 
@@ -104,18 +91,6 @@ function needsUnscannedStore(joint: Joint, scanned: readonly StoreId[]): boolean
   return storesIn(voters).some(isAdded) || !isQuorum(majorityOfVoters(voters), scanned);
 }
 
-/** A store that still has a record needs the copy too, which makes it delete the record (M10). */
-function holds({ page, recorded, at }: Cursor, key: string, ballot: Ballot): boolean {
-  return page.keys[at] === key && !recorded.has(key) && sameBallot(page.ballots[at] ?? zeroBallot, ballot);
-}
-
-/** A round receives the value of every store, and sends one of them. */
-function largestSizeOf(cursors: readonly Cursor[], key: string): number {
-  const sizeIn = ({ page, at }: Cursor) =>
-    page.keys[at] === key ? (page.values?.[at]?.length ?? page.sizes?.[at] ?? 0) : 0;
-  return Math.max(...cursors.map(sizeIn));
-}
-
 /**
  * Returns what the pages show beyond a merged range, so that short ranges do not cost a read or a round trip each. The
  * remainder of a page without values is dropped if it would make the next range shorter.
@@ -123,13 +98,9 @@ function largestSizeOf(cursors: readonly Cursor[], key: string): number {
 export function remaindersOf(pages: ReadonlyMap<StoreId, ScanPage>, bound: string): ReadonlyMap<StoreId, ScanPage> {
   const remainders = new Map<StoreId, ScanPage>();
   for (const [store, page] of pages) {
-    const { keys, ballots, values, sizes, end } = page;
-    const above = keys.findIndex((key) => isAboveBound(key, bound));
-    const merged = above < 0 ? keys.length : above;
-    const isShort = values === undefined && keys.length < 2 * merged;
-    if (end !== undefined && (isShort || !isAboveBound(end, bound))) continue;
-    const rest = { keys: keys.slice(merged), ballots: ballots.slice(merged), values: values?.slice(merged) };
-    remainders.set(store, { ...page, ...rest, ...(sizes && { sizes: sizes.slice(merged) }) });
+    const rest = pageAbove(page, bound);
+    const isShort = page.values === undefined && 2 * rest.keys.length < page.keys.length;
+    if (page.end === undefined || (!isShort && isAboveBound(page.end, bound))) remainders.set(store, rest);
   }
   return remainders;
 }
@@ -144,51 +115,6 @@ export function isValidScanPage(page: ScanPage, after: string | undefined, epoch
   if (end !== undefined && !(keys.length === 0 ? isAboveBound(end, after) : isAtOrBelowBound(keys.at(-1) ?? "", end)))
     return false;
   return ballots.every((ballot) => ballot.epoch > 0 && ballot.epoch <= epoch);
-}
-
-function lowestPageEnd(pages: ReadonlyMap<StoreId, ScanPage>): string | undefined {
-  let bound: string | undefined;
-  for (const { end } of pages.values()) {
-    if (end !== undefined && (bound === undefined || compareByCodePoint(end, bound) < 0)) bound = end;
-  }
-  return bound;
-}
-
-function lowestKey(cursors: readonly Cursor[]): string | undefined {
-  let lowest: string | undefined;
-  for (const { page, at } of cursors) {
-    const key = page.keys[at];
-    // In the common case, all stores hold the same keys.
-    if (key === undefined || key === lowest) continue;
-    if (lowest === undefined || compareByCodePoint(key, lowest) < 0) lowest = key;
-  }
-  return lowest;
-}
-
-function findHighestAccepted(
-  cursors: readonly Cursor[],
-  key: string,
-): { readonly ballot: Ballot; readonly value: Uint8Array | undefined } {
-  let ballot = zeroBallot;
-  let value: Uint8Array | undefined;
-  let isFinished = false;
-  for (const { page, recorded, at } of cursors) {
-    const accepted = page.ballots[at];
-    if (accepted === undefined || page.keys[at] !== key) continue;
-    const order = compareBallots(accepted, ballot);
-    if (order > 0) ballot = accepted;
-    // Equal ballots carry equal values (R15).
-    if (order > 0 || (order === 0 && value === undefined)) value = page.values?.[at];
-    // One store without a record proves that the value's transaction, if any, is finished (M5).
-    if (order >= 0) isFinished = !recorded.has(key) || (order === 0 && isFinished);
-  }
-  return { ballot, value: isFinished ? value : undefined };
-}
-
-function holdersOf(cursors: readonly Cursor[], key: string, ballot: Ballot): readonly StoreId[] {
-  return cursors
-    .filter(({ page, at }) => page.keys[at] === key && sameBallot(page.ballots[at] as Ballot, ballot))
-    .map(({ store }) => store);
 }
 
 function emptyColumns(): Columns {

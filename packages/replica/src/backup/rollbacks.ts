@@ -1,3 +1,4 @@
+import type { MergeablePage } from "@quorate/membership/internal";
 import { mapConcurrently } from "@quorate/primitives";
 import {
   type Ballot,
@@ -10,7 +11,6 @@ import {
 } from "@quorate/synod";
 import type { BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import { cursorBefore, isAtOrBelow, keyAfter } from "../encoding/keys.ts";
-import type { SnapshotPage } from "./merge-pages.ts";
 
 // Decides unfinished transactions for a backup or a rescue as a recovery would, but without writing (M11).
 
@@ -18,7 +18,7 @@ import type { SnapshotPage } from "./merge-pages.ts";
 export interface RecordSource {
   readonly records: readonly TransactionRecord[];
   /** Reads the accepted values above `after`. The page may stop before `end`, or extend beyond it. */
-  readonly readPage: (after: string, end: string, entriesMax: number) => Promise<SnapshotPage>;
+  readonly readPage: (after: string, end: string, entriesMax: number) => Promise<MergeablePage>;
 }
 
 /** A transaction that is not marked committed, and has the highest ballot on only some of its keys. */

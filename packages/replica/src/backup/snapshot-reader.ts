@@ -1,3 +1,4 @@
+import type { MergeablePage } from "@quorate/membership/internal";
 import type { Member, NodeId, ScanPage } from "@quorate/membership";
 import { sleep } from "@quorate/primitives";
 import type { StoreId, TransactionRecord } from "@quorate/synod";
@@ -6,7 +7,7 @@ import type { BackupSnapshot, BackupSnapshotEntry } from "../api/backup-snapshot
 import { notAppliedError } from "../api/error.ts";
 import type { ControlBody, ResponseBody } from "../api/frame.ts";
 import { keyAfter } from "../encoding/keys.ts";
-import { type SnapshotPage, mergeSnapshotPages } from "./merge-pages.ts";
+import { mergeSnapshotPages } from "./merge-pages.ts";
 import { type RecordSource, createRollbackFilter, findRollbacks } from "./rollbacks.ts";
 import { type Requester, sendToMembers } from "../membership/requests.ts";
 
@@ -26,7 +27,7 @@ type PageRequest = Omit<Extract<SnapshotRequest, { readonly kind: "cut" }>, "kin
 /** A page of this node's own store, and the other members' pages for the same key range. */
 interface StartedPage {
   readonly page: ScanPage;
-  readonly parts: Promise<readonly SnapshotPage[]>;
+  readonly parts: Promise<readonly MergeablePage[]>;
   /** Resolves when the next page may begin. */
   readonly paused: Promise<void> | undefined;
 }
@@ -149,7 +150,7 @@ export class SnapshotReader implements BackupSnapshot {
     member: Member,
     after: string | undefined,
     { keys, end, sum }: ScanPage,
-  ): Promise<SnapshotPage> {
+  ): Promise<MergeablePage> {
     const exclusiveEnd = end === undefined ? undefined : keyAfter(end);
     const entriesMax = Math.max(1, keys.length);
     const theirs = await this.#page(member, { after, end: exclusiveEnd, entriesMax, sum });
@@ -180,7 +181,7 @@ export class SnapshotReader implements BackupSnapshot {
   }
 }
 
-function toSnapshotPage({ keys, ballots, values = [], end }: ScanPage): SnapshotPage {
+function toSnapshotPage({ keys, ballots, values = [], end }: ScanPage): MergeablePage {
   return { keys, ballots, values, end };
 }
 

@@ -1,8 +1,8 @@
-import { type Register, zeroBallot } from "@quorate/synod";
+import { type Register, type StoreId, zeroBallot } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
 import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
-import { findMissingRegisters } from "./anti-entropy-pass.ts";
+import { compareRange } from "./anti-entropy-pass.ts";
 
 const live = Uint8Array.of(1);
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(9) });
@@ -23,6 +23,7 @@ it("a range comparison reports only the keys that the local store lacks", () => 
   ] as const;
   const there = { "a deleted, older there": 5, "c older there": 5, "f newer there": 9, "g only there": 9 };
   const page = { keys: Object.keys(there), ballots: Object.values(there).map((counter) => ballotOf(counter)) };
-  const lacking = findMissingRegisters(own, { ...page, values: undefined, end: undefined, total: 4 }, undefined);
+  const replies = new Map([["b" as StoreId, { ...page, values: undefined, end: undefined, total: 4 }]]);
+  const lacking = [...compareRange({ after: undefined, end: undefined, entries: own }, replies).lacking.values()].flat();
   expect(lacking.map(({ key }) => key)).toEqual(["f newer there", "g only there"]);
 });

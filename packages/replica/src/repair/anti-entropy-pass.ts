@@ -1,7 +1,8 @@
 import type { ScanPage } from "@quorate/membership";
-import { type Ballot, type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
+import { type MergeablePage, lowestEndOf, mergePages } from "@quorate/membership/internal";
+import type { Ballot, StoreId } from "@quorate/synod";
 import type { StorePage } from "../api/ports.ts";
-import { compareKeys, isAtOrBelow } from "../encoding/keys.ts";
+import { isAtOrBelow } from "../encoding/keys.ts";
 
 /** One anti-entropy pass: a comparison of this store with others, from the first key on. */
 export interface AntiEntropyPass {
@@ -59,41 +60,21 @@ export function rangeOfPage(after: string | undefined, { entries, last }: StoreP
   return { after, end: last ? undefined : entries.at(-1)?.[0], entries };
 }
 
-/** Compares a range with the other stores' replies. */
+/** Compares a range with the other stores' replies. Some of the registers that it lacks may be tombstones. */
 export function compareRange(range: LocalRange, comparisons: ReadonlyMap<StoreId, PeerComparison>): RangeComparison {
-  const pages = [...comparisons].flatMap(([store, finding]) =>
-    typeof finding === "string" ? [] : ([[store, finding]] as const),
-  );
-  const end = pages.reduce((least, [, page]) => minUpperBound(least, page.end), range.end);
-  const highest = new Map<string, MissingRegister & { readonly from: StoreId }>();
-  for (const [from, page] of pages) {
-    for (const missing of findMissingRegisters(range.entries, page, end)) {
-      if (isAbove(missing.ballot, highest.get(missing.key)?.ballot)) highest.set(missing.key, { ...missing, from });
-    }
-  }
+  const { entries } = range;
+  const [keys, ballots] = [entries.map(([key]) => key), entries.map(([, { accepted }]) => accepted)];
+  const pages = new Map<StoreId | "own", MergeablePage>([["own", { keys, ballots, values: undefined, end: range.end }]]);
+  for (const [store, finding] of comparisons) if (typeof finding !== "string") pages.set(store, finding);
   const lacking = new Map<StoreId, MissingRegister[]>();
-  for (const { from, ...missing } of highest.values()) {
-    const known = lacking.get(from);
-    if (known === undefined) lacking.set(from, [missing]);
-    else known.push(missing);
+  if (pages.size === 1) return { lacking, rest: undefined };
+  const [present, end] = [new Set(keys), lowestEndOf(pages)];
+  for (const { key, ballot, holders, largestBytes: valueBytes } of mergePages(pages)) {
+    const [from = "own"] = holders;
+    if (from !== "own") lacking.getOrInsert(from, []).push({ key, ballot, isAbsent: !present.has(key), valueBytes });
   }
-  return { lacking, rest: rangeAfter(range, end) };
-}
-
-/** Returns the part of a range after `end`. */
-function rangeAfter(range: LocalRange, end: string | undefined): LocalRange | undefined {
-  if (end === undefined || end === range.end) return undefined;
-  return { after: end, end: range.end, entries: range.entries.filter(([key]) => !isAtOrBelow(key, end)) };
-}
-
-/** Returns the lower of two upper bounds. Undefined means unbounded. */
-function minUpperBound(a: string | undefined, b: string | undefined): string | undefined {
-  if (a === undefined || b === undefined) return a ?? b;
-  return compareKeys(a, b) <= 0 ? a : b;
-}
-
-function isAbove(ballot: Ballot, other: Ballot | undefined): boolean {
-  return other === undefined || compareBallots(ballot, other) > 0;
+  if (end === undefined || end === range.end) return { lacking, rest: undefined };
+  return { lacking, rest: { after: end, end: range.end, entries: entries.filter(([key]) => !isAtOrBelow(key, end)) } };
 }
 
 /** A register that another store accepted at a higher ballot, or that this store does not have. */
@@ -104,32 +85,4 @@ export interface MissingRegister {
   readonly isAbsent: boolean;
   /** The size of the other store's value. */
   readonly valueBytes?: number | undefined;
-}
-
-/**
- * Returns the registers in another store's page that this store lacks, up to `end`, or to the last key if it is
- * undefined. Some of them may be deleted at the other store.
- */
-export function findMissingRegisters(
-  own: StorePage["entries"],
-  page: ScanPage,
-  end: string | undefined,
-): readonly MissingRegister[] {
-  const lacking: MissingRegister[] = [];
-  let [ownIndex, pageIndex] = [0, 0];
-  for (;;) {
-    const mine = own[ownIndex];
-    const theirs = page.keys[pageIndex];
-    if (mine === undefined && theirs === undefined) return lacking;
-    const order = mine === undefined ? 1 : theirs === undefined ? -1 : compareKeys(mine[0], theirs);
-    const key = (order <= 0 ? mine?.[0] : theirs) as string;
-    if (!isAtOrBelow(key, end)) return lacking;
-    const register = order <= 0 ? mine?.[1] : undefined;
-    const ballot = (order >= 0 ? page.ballots[pageIndex] : undefined) ?? zeroBallot;
-    const ballotOrder = compareBallots(ballot, register?.accepted ?? zeroBallot);
-    const valueBytes = page.sizes?.[pageIndex];
-    if (ballotOrder > 0) lacking.push({ key, ballot, isAbsent: register === undefined, valueBytes });
-    if (order <= 0) ownIndex++;
-    if (order >= 0) pageIndex++;
-  }
 }

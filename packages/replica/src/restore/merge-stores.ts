@@ -1,7 +1,8 @@
+import type { MergeablePage } from "@quorate/membership/internal";
 import { type Ballot, isZeroBallot } from "@quorate/synod";
 import type { BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import { reservedEnd } from "../encoding/keys.ts";
-import { type SnapshotPage, mergeSnapshotPages } from "../backup/merge-pages.ts";
+import { mergeSnapshotPages } from "../backup/merge-pages.ts";
 import { type Rollback, createRollbackFilter, findRollbacks } from "../backup/rollbacks.ts";
 import { readRecords } from "../encoding/transaction-record.ts";
 import type { SurvivingStore } from "./survey.ts";
@@ -19,7 +20,7 @@ export async function* mergeStoreRegisters(
 ): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
   const rollBack = createRollbackFilter(await findStoreRollbacks(stores));
   for (let after: string | undefined = reservedEnd; after !== undefined;) {
-    const parts: SnapshotPage[] = [];
+    const parts: MergeablePage[] = [];
     for (const store of stores) parts.push(await readPage(store, after, pageEntriesMax));
     const { entries, end } = mergeSnapshotPages(parts);
     yield rollBack(entries);
@@ -48,7 +49,7 @@ function findStoreRollbacks(stores: readonly SurvivingStore[]): Promise<readonly
 }
 
 /** Reads the next page of a store, without registers that hold only a promise. */
-async function readPage(store: SurvivingStore, after: string, entriesMax: number): Promise<SnapshotPage> {
+async function readPage(store: SurvivingStore, after: string, entriesMax: number): Promise<MergeablePage> {
   const { entries, last } = await store.list(after, entriesMax, bytesMax);
   const [keys, ballots, values]: [string[], Ballot[], Uint8Array[]] = [[], [], []];
   for (const [key, { accepted, value }] of entries) {
