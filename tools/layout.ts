@@ -48,6 +48,7 @@ const libraries: readonly Folder[] = [
       "indexing", // The index of pending work
       "configuration", // The configuration in force, and its quorums
       "dependencies", // What the components above share
+      "ranges", // Fetching, settling and pacing for all jobs that compare stores
       "membership", // Changes of the configuration
       "admin", // The service through which operators request them
       "placement", // Which node does a piece of work

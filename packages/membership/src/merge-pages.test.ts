@@ -36,7 +36,13 @@ it("a merge shows each key's highest ballot, its holders and its value, as far a
       const sized = versions.filter(({ counter, shows }) => counter > 0 && shows !== "ballots");
       const largestBytes = sized.map(({ counter }) => valueOf(counter).length).toSorted((a, b) => b - a)[0];
       const value = holders.some(({ shows }) => shows === "values") ? valueOf(highest) : undefined;
-      const merged = { key, ballot: ballotOf(highest), holders: holders.map(({ index }) => index), value, largestBytes };
+      const merged = {
+        key,
+        ballot: ballotOf(highest),
+        holders: holders.map(({ index }) => index),
+        value,
+        largestBytes,
+      };
       return highest === 0 ? [] : [merged];
     });
     const pages = new Map(stores.map(pageOf).entries());

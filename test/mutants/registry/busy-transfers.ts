@@ -11,9 +11,9 @@ export const busyTransfers: readonly Mutant[] = [
     breaks: "a watch reads 64 values that its node lacks at once, however narrow the link",
     rewrites: [
       {
-        file: `${replica}/peers/read-window.ts`,
-        from: "Math.max(likelyBytes, ",
-        to: "Math.max(0, ",
+        file: `${replica}/ranges/settler.ts`,
+        from: "Math.max(this.#lastBytes ?? 0, knownBytes ?? 0, leastBytes)",
+        to: "leastBytes",
       },
     ],
     killer: inTest("a watch of values that its node lacks"),

@@ -65,7 +65,11 @@ export const copies: readonly Mutant[] = [
     rule: "R6",
     breaks: "the value from the store that sent values is copied although another store reported a higher ballot",
     rewrites: [
-      { file: "packages/membership/src/merge-pages.ts", from: "as Ballot, [], undefined]", to: "as Ballot, [], value]" },
+      {
+        file: "packages/membership/src/merge-pages.ts",
+        from: "as Ballot, [], undefined]",
+        to: "as Ballot, [], value]",
+      },
     ],
     killer: byTest("packages/membership/src/coordinator/merge.test.ts", "appears only in a page without values"),
   },

@@ -57,6 +57,7 @@ import { recovery } from "./recovery.ts";
 import { recurringAlarms } from "./recurring-alarms.ts";
 import { relay } from "./relay.ts";
 import { reloads } from "./reloads.ts";
+import { ranges } from "./ranges.ts";
 import { repairs } from "./repairs.ts";
 import { rescue } from "./rescue.ts";
 import { results } from "./results.ts";
@@ -107,6 +108,7 @@ export const mutants: readonly Mutant[] = [
   ...collection,
   ...durability,
   ...repair,
+  ...ranges,
   ...listing,
   ...listSnapshots,
   ...learning,

@@ -63,7 +63,7 @@ export const listing: readonly Mutant[] = [
     breaks: "a member with different data is treated as identical",
     rewrites: [
       {
-        file: "packages/replica/src/list/page-requests.ts",
+        file: "packages/replica/src/ranges/fetch.ts",
         from: "sum !== undefined && page.sum === sum",
         to: "sum !== undefined && page.keys.length === 0",
       },

@@ -60,8 +60,8 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/requests.ts",
-        from: "hasReceivedSince(member.store, sinceMs)",
-        to: "hasReceivedSince(member.store, sentAtMs)",
+        from: "hasReceivedSince(store, sinceMs)",
+        to: "hasReceivedSince(store, sentAtMs)",
       },
     ],
     killer: byTest("packages/replica/src/repair/requests.test.ts", "already in flight"),
@@ -79,10 +79,8 @@ export const repair: readonly Mutant[] = [
     name: "window-outlives-its-links",
     rule: "R54",
     breaks: "a window that was measured long ago floods a link that has become narrow",
-    rewrites: [
-      { file: "packages/replica/src/peers/transfer-window.ts", from: "if (this.#isOutdated)", to: "if (false)" },
-    ],
-    killer: byTest("packages/replica/src/peers/transfer-window.test.ts", "starts small again"),
+    rewrites: [{ file: "packages/replica/src/ranges/transfer-windows.ts", from: "if (isCurrent)", to: "if (known)" }],
+    killer: byTest("packages/replica/src/ranges/transfer-windows.test.ts", "starts small again"),
   },
   {
     name: "stale-fetch-starts-rounds",
@@ -188,8 +186,8 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
-        from: "clock.now() + roundMs, tries + 1 < attemptsMax)",
-        to: "clock.now() + roundMs)",
+        from: "needsAllMembers: tries < attemptsMax",
+        to: "needsAllMembers: false",
       },
     ],
     killer: byTest(
@@ -246,8 +244,8 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/requests.ts",
-        from: "attempts.length > retriesMax || ",
-        to: "attempts.length > 0 || ",
+        from: "waits > retriesMax || ",
+        to: "waits > 0 || ",
       },
     ],
     killer: byTest("packages/replica/src/repair/repair.io.test.ts", "every peer takes 4000 ms"),

@@ -68,8 +68,8 @@ export const snapshots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/backup/snapshot-reader.ts",
-        from: "mergeSnapshotPages([toSnapshotPage(page), ...(await parts)])",
-        to: "mergeSnapshotPages([toSnapshotPage(page)])",
+        from: "mergeSnapshotPages([part, ...(await theirs)])",
+        to: "mergeSnapshotPages([part])",
       },
     ],
     killer: byTest(replicaTest, "includes writes that the coordinating member missed while it was down"),

@@ -66,8 +66,8 @@ const windows = mutantsOf("R54", [
     "recipients-not-counted",
     "a batch is sent to all its recipients at once, although they share a link",
     `${replica}/membership/copy-traffic.ts`,
-    "await this.#window.admit(bytes)",
-    "this.#window.begin(bytes)",
+    "await windows.admit([...this.#recipients.add(store)], bytes)",
+    "await windows.admit([store], bytes)",
     inTransfers("once to each"),
   ],
   [

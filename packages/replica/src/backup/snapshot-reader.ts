@@ -1,19 +1,22 @@
-import type { MergeablePage } from "@quorate/membership/internal";
 import type { Member, NodeId, ScanPage } from "@quorate/membership";
+import { type MergeablePage, pageAbove, storesIn } from "@quorate/membership/internal";
 import { sleep } from "@quorate/primitives";
-import type { StoreId, TransactionRecord } from "@quorate/synod";
+import type { TransactionRecord } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { BackupSnapshot, BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import { notAppliedError } from "../api/error.ts";
 import type { ControlBody, ResponseBody } from "../api/frame.ts";
-import { keyAfter } from "../encoding/keys.ts";
-import { mergeSnapshotPages } from "./merge-pages.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+import { Fetch, type FetchOptions, type Silence, expandChecksumResponse, limitsOf } from "../ranges/fetch.ts";
+import { type TransferWindows, bytesOf } from "../ranges/transfer-windows.ts";
+import { type Part, firstPartOf, mergeSnapshotPages } from "./merge-pages.ts";
 import { type RecordSource, createRollbackFilter, findRollbacks } from "./rollbacks.ts";
-import { type Requester, sendToMembers } from "../membership/requests.ts";
 
-export interface SnapshotReaderOptions extends Requester, Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
-  readonly self: StoreId;
-  readonly roundMs: number;
+export interface SnapshotReaderOptions
+  extends Pick<Dependencies, "self" | "roundMs" | "pageBytesMax" | "peers" | "currentConfiguration">,
+    Omit<FetchOptions, "peers">,
+    Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
+  readonly windows: TransferWindows;
   readonly host: Pick<AcceptorHost, "requests">;
   /** The members that hold a store snapshot for this backup. */
   readonly snapshotMembers: readonly Member[];
@@ -24,12 +27,10 @@ export interface SnapshotReaderOptions extends Requester, Pick<BackupSnapshot, "
 type SnapshotRequest = Extract<ControlBody, { readonly kind: "cut" | "records" }>;
 type PageRequest = Omit<Extract<SnapshotRequest, { readonly kind: "cut" }>, "kind" | "epoch">;
 
-/** A page of this node's own store, and the other members' pages for the same key range. */
-interface StartedPage {
-  readonly page: ScanPage;
-  readonly parts: Promise<readonly MergeablePage[]>;
-  /** Resolves when the next page may begin. */
-  readonly paused: Promise<void> | undefined;
+/** A part of a local page, and the other members' pages for its range. */
+interface ComparedPart {
+  readonly part: Part;
+  readonly theirs: Promise<readonly MergeablePage[]>;
 }
 
 /**
@@ -40,14 +41,21 @@ const pageEntries = 250;
 const largePageEntries = 1_000;
 const slowPageMs = 30;
 
-/** The number of pages in flight, each waiting for a disk or a member. */
-const prefetchMax = 4;
+/** The parts that are compared ahead of the caller, and the number of full pages that they may add up to. */
+const ahead = { partsMax: 32, pagesMax: 4 };
+
+/**
+ * A member sends all values of a part in which one key differs. So a part has only the bytes of the allowance, which
+ * grows by a share of the bytes that agree, and pays for those that are sent (R54). Few parts differ once they are
+ * large, so a window counts only some of their bytes.
+ */
+const parts = { bytesMin: 4 * 1024, agreedShare: 1 / 16, countedBytesMax: 16 * 1024 };
 
 /** While the store has other work, the minimum interval between two pages, which leaves it half of the CPU time. */
 const pageIntervalMs = 8;
 
-/** The number of attempts for an unresponsive member. Each waits for one round timeout. */
-const attemptsMax = 10;
+/** The round timeouts for which a member may be silent. */
+const silentRoundsMax = 10;
 
 /** Reads a backup snapshot page by page from the members that hold it (R25). */
 export class SnapshotReader implements BackupSnapshot {
@@ -59,6 +67,9 @@ export class SnapshotReader implements BackupSnapshot {
   #isSlow = false;
   /** The store's count of other requests when the last page began. */
   #requests: number | undefined;
+  #allowedBytes: number;
+  /** The size of the last response, as an estimate of the next. */
+  #sentBytes: number | undefined;
   #isClosed = false;
 
   constructor(options: SnapshotReaderOptions) {
@@ -67,21 +78,22 @@ export class SnapshotReader implements BackupSnapshot {
     this.level = options.level;
     this.members = options.snapshotMembers.map(({ node }) => node);
     this.registers = options.registers;
+    this.#allowedBytes = this.members.length > 1 ? 0 : Number.POSITIVE_INFINITY;
   }
 
   async *pages(): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
     const sources = await Promise.all(this.#options.snapshotMembers.map((member) => this.#openRecordSource(member)));
     const rollBack = createRollbackFilter(await findRollbacks(sources));
-    let prefetched = this.#startPrefetch(undefined);
-    for (let started = await prefetched.shift(); started !== undefined; started = await prefetched.shift()) {
-      prefetched.push(this.#startPageAfter(prefetched.at(-1) ?? Promise.resolve(started)));
-      const { page, parts } = started;
-      const { entries, end } = mergeSnapshotPages([toSnapshotPage(page), ...(await parts)]);
-      if (entries.length > 0) yield rollBack(entries);
-      // Another member has more keys in this range than fit in its response, so restart the prefetch after its last
-      // key.
-      if (end !== page.end) prefetched = this.#startPrefetch(end);
+    const { pageBytesMax } = this.#options;
+    const compared: ComparedPart[] = [];
+    const isFull = () =>
+      compared.length >= ahead.partsMax ||
+      compared.reduce((sum, { part }) => sum + part.bytes, 0) >= ahead.pagesMax * pageBytesMax;
+    for await (const part of this.#readLocalParts()) {
+      compared.push(await this.#compare(part));
+      while (isFull()) yield* this.#merge(compared.shift() as ComparedPart, rollBack);
     }
+    for (const each of compared) yield* this.#merge(each, rollBack);
   }
 
   async close(): Promise<void> {
@@ -93,8 +105,7 @@ export class SnapshotReader implements BackupSnapshot {
   async #openRecordSource(member: Member): Promise<RecordSource> {
     return {
       records: await this.#readRecords(member),
-      readPage: async (after, end, entriesMax) =>
-        toSnapshotPage(await this.#page(member, { after, end, entriesMax, sum: undefined })),
+      readPage: (after, end, entriesMax) => this.#page(member, { after, end, entriesMax, sum: undefined }),
     };
   }
 
@@ -109,54 +120,68 @@ export class SnapshotReader implements BackupSnapshot {
     }
   }
 
-  /** Starts prefetching pages, so that they are read while the caller processes the current one. */
-  #startPrefetch(after: string | undefined): Promise<StartedPage | undefined>[] {
-    const prefetched: Promise<StartedPage | undefined>[] = [suppressUnhandledRejection(this.#startPage(after))];
-    while (prefetched.length < prefetchMax)
-      prefetched.push(this.#startPageAfter(prefetched.at(-1) as Promise<StartedPage | undefined>));
-    return prefetched;
+  /** Yields the local snapshot in parts. The next page is read meanwhile. */
+  async *#readLocalParts(): AsyncGenerator<Part, void, void> {
+    let reading = this.#readLocalPage(undefined);
+    for (let after: string | undefined, isLast = false; !isLast;) {
+      const { page, paused } = await reading;
+      isLast = page.end === undefined;
+      if (!isLast) reading = suppressUnhandledRejection(paused.then(() => this.#readLocalPage(page.end)));
+      for (let rest: MergeablePage | undefined = page; rest !== undefined;) {
+        const part = firstPartOf(rest, after, Math.max(parts.bytesMin, this.#allowedBytes));
+        yield part;
+        after = part.end;
+        rest = after === undefined || after === page.end ? undefined : pageAbove(rest, after);
+      }
+    }
   }
 
-  #startPageAfter(before: Promise<StartedPage | undefined>): Promise<StartedPage | undefined> {
-    return suppressUnhandledRejection(
-      before.then(async (started) => {
-        await started?.paused;
-        return started?.page.end === undefined ? undefined : await this.#startPage(started.page.end);
-      }),
-    );
-  }
-
-  /**
-   * Reads a page of the local store's snapshot, and requests the same key range from the other members, which send
-   * their values only if they differ.
-   */
-  async #startPage(after: string | undefined): Promise<StartedPage> {
+  /** `paused` resolves when the next page may be read. */
+  async #readLocalPage(after: string | undefined): Promise<{ page: ScanPage; paused: Promise<void> }> {
     const { snapshotMembers, self, clock, host } = this.#options;
     const isShared = this.#requests !== host.requests;
     this.#requests = host.requests;
-    const paused = isShared ? sleep(clock, pageIntervalMs) : undefined;
+    const paused = isShared ? sleep(clock, pageIntervalMs) : Promise.resolve();
     const entriesMax = isShared && !this.#isSlow ? pageEntries : largePageEntries;
     const request = { after, end: undefined, entriesMax, sum: undefined };
     const startMs = clock.now();
     const page = await this.#page(snapshotMembers.find(({ store }) => store === self) as Member, request);
     this.#isSlow = clock.now() - startMs > slowPageMs;
-    const others = snapshotMembers.filter(({ store }) => store !== self);
-    const parts = Promise.all(others.map((member) => this.#fetchIfDifferent(member, after, page)));
-    return { page, parts: suppressUnhandledRejection(parts), paused };
+    return { page, paused };
   }
 
-  /** Returns another member's snapshot of the page's range, or an empty page if it is identical. */
-  async #fetchIfDifferent(
-    member: Member,
-    after: string | undefined,
-    { keys, end, sum }: ScanPage,
-  ): Promise<MergeablePage> {
-    const exclusiveEnd = end === undefined ? undefined : keyAfter(end);
-    const entriesMax = Math.max(1, keys.length);
-    const theirs = await this.#page(member, { after, end: exclusiveEnd, entriesMax, sum });
-    const isSame = theirs.sum === sum && theirs.end === undefined;
-    // Keys beyond the end of the page were not compared.
-    return isSame ? { keys: [], ballots: [], values: [], end } : { ...toSnapshotPage(theirs), end: theirs.end ?? end };
+  /** Sends the checksum of a part to the other members, when their windows have room for the likely responses. */
+  async #compare(part: Part): Promise<ComparedPart> {
+    const { snapshotMembers, self, windows, peers } = this.#options;
+    const others = snapshotMembers.filter(({ store }) => store !== self);
+    const stores = storesIn(others);
+    const likelyBytes = Math.max(
+      Math.min(part.bytes, parts.countedBytesMax),
+      this.#sentBytes ?? windows.bytesOf(stores),
+    );
+    const end = await windows.admit(stores, likelyBytes);
+    const request = { after: part.after, ...limitsOf(part), sum: part.sum };
+    const theirs = Promise.all(others.map((member) => this.#page(member, request))).then((pages) => {
+      const bytes = (this.#sentBytes = Math.max(0, ...pages.map(bytesOf)));
+      this.#allowedBytes = Math.max(0, this.#allowedBytes + (bytes === 0 ? parts.agreedShare * part.bytes : -bytes));
+      end({ idleMs: Math.max(0, ...stores.map((store) => peers.roundTripMsOf(store) ?? 0)), bytes });
+      return pages.map((page) => expandChecksumResponse(page, part));
+    });
+    return { part, theirs: suppressUnhandledRejection(theirs.finally(end)) };
+  }
+
+  /** Yields the registers in the range of a part. What does not fit in a member's response is compared again. */
+  async *#merge(
+    first: ComparedPart,
+    rollBack: ReturnType<typeof createRollbackFilter>,
+  ): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
+    for (let { part, theirs } = first; ;) {
+      const { entries, end } = mergeSnapshotPages([part, ...(await theirs)]);
+      if (entries.length > 0) yield rollBack(entries);
+      if (end === undefined || end === first.part.end) return;
+      const next = firstPartOf(pageAbove(first.part, end), end, Math.max(parts.bytesMin, this.#allowedBytes));
+      ({ part, theirs } = await this.#compare(next));
+    }
   }
 
   async #page(member: Member, request: PageRequest): Promise<ScanPage> {
@@ -169,20 +194,18 @@ export class SnapshotReader implements BackupSnapshot {
     body: SnapshotRequest,
     expected: Kind,
   ): Promise<Extract<ResponseBody, { readonly kind: Kind }>> {
-    const { epoch, roundMs } = this.#options;
-    for (let tries = 0; tries < attemptsMax && !this.#isClosed; tries++) {
-      const response = await sendToMembers(this.#options, [member], body, roundMs, (each) => each);
-      if (response?.kind === expected) return response as Extract<ResponseBody, { readonly kind: Kind }>;
-      if (response !== undefined) break;
-    }
+    const { epoch, roundMs, clock, currentConfiguration } = this.#options;
+    const extend = ({ waits, queueMovedAtMs }: Silence) => {
+      const mayArrive = waits < silentRoundsMax || clock.now() - queueMovedAtMs < silentRoundsMax * roundMs;
+      return mayArrive && !this.#isClosed ? roundMs : undefined;
+    };
+    const fetch = new Fetch(this.#options, currentConfiguration.context(), { waitMs: roundMs, extend });
+    const response = (await fetch.ask(this.#isClosed ? [] : [member], body).ended).get(member.store);
+    if (response?.kind === expected) return response as Extract<ResponseBody, { readonly kind: Kind }>;
     const why = this.#isClosed ? "it was closed" : `${member.node} no longer has it or is unreachable`;
     const detail = `cannot read the snapshot for this backup (configuration epoch ${epoch}): ${why}`;
     throw notAppliedError("MEMBER_UNREACHABLE", detail);
   }
-}
-
-function toSnapshotPage({ keys, ballots, values = [], end }: ScanPage): MergeablePage {
-  return { keys, ballots, values, end };
 }
 
 /** Prevents an unhandled rejection if a prefetched page is never requested. */

@@ -1,16 +1,15 @@
 import { Semaphore } from "@quorate/primitives";
 import type { Ballot, StoreId } from "@quorate/synod";
 import { unsizedReadsMax } from "../api/unsized-reads.ts";
-import { ReadWindow } from "../peers/read-window.ts";
+import { Settler, type SettlerOptions } from "../ranges/settler.ts";
 import { RangeIndex, coveringRangeOf } from "../watch/range-index.ts";
 import type { SharedStreams, StreamsShare } from "../watch/shared-streams.ts";
 import { ComparedRange, type ComparedRangeOptions, type Selection } from "./compared-range.ts";
 import { tooManyListsError } from "./errors.ts";
 import { MemoryShare } from "./memory.ts";
 
-export interface ComparisonsOptions extends Omit<ComparedRangeOptions, "streams" | "memory" | "inTurn" | "window"> {
-  readonly sharedStreams: Pick<SharedStreams, "join">;
-}
+export type ComparisonsOptions = Omit<ComparedRangeOptions, "streams" | "memory" | "inTurn" | "settler"> &
+  SettlerOptions & { readonly sharedStreams: Pick<SharedStreams, "join"> };
 
 /** The heap of a comparison without unsettled keys. */
 const comparisonBytes = 6_000;
@@ -38,8 +37,8 @@ export class Comparisons {
     });
     const scans = new Semaphore(unsizedReadsMax(options.limits, concurrentScansMax));
     const memory = new MemoryShare(options.limits, "comparisons");
-    const window = new ReadWindow(options);
-    this.#options = { ...options, streams: this.#streams, memory, window, inTurn: (scan) => scans.run(scan) };
+    const settler = new Settler(options, "client");
+    this.#options = { ...options, streams: this.#streams, memory, settler, inTurn: (scan) => scans.run(scan) };
   }
 
   find(selection: Selection): ComparedRange | undefined {

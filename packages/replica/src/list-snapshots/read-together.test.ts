@@ -23,7 +23,9 @@ describe("an atomic read of named keys (R21)", () => {
 
   it("can yield its transaction to the node that coordinates the keys", async () => {
     const given: unknown[] = [];
-    const run = async (keys: unknown, _: unknown, __: unknown, options: unknown) => (given.push(keys, options), new Map());
+    const run = async (keys: unknown, _: unknown, __: unknown, options: unknown) => (
+      given.push(keys, options), new Map()
+    );
     const options = {
       transactions: { lockFreeReader: { read: async () => undefined }, run },
       currentConfiguration: { dataQuorumContext: () => ({ members: [] }) },

@@ -4,18 +4,14 @@ import type { ResponseBody } from "../api/frame.ts";
 import { unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
-import { LockedBy } from "../operations/operation.ts";
-import type { ReadWindow } from "../peers/read-window.ts";
-import type { Proposer } from "../proposer/proposer.ts";
+import type { Settler } from "../ranges/settler.ts";
 import { storedTransactionState } from "../transactions/lock-resolver.ts";
 import type { SubscribedQuorum } from "./subscribed-quorum.ts";
 import type { UnsettledKey, UnsettledKeys } from "./unsettled-keys.ts";
 
 export interface StalledKeysOptions
   extends Pick<Dependencies, "self" | "clock" | "exchange" | "limits" | "ignoreOperationError"> {
-  /** Paces the rewrites of all comparisons together, because they share the node's links (R54). */
-  readonly window: Pick<ReadWindow, "admit">;
-  readonly proposer: Pick<Proposer, "runIdentityRound">;
+  readonly settler: Pick<Settler, "rewrite">;
   readonly waitForUnlock: (key: string, lock: Lock, deadline: number) => Promise<void>;
 }
 
@@ -105,7 +101,7 @@ export class StalledKeys {
    * settles a key whose reports were merely repeated or reordered.
    */
   async #settle(entry: UnsettledKey): Promise<void> {
-    const { self, clock, waitForUnlock } = this.#options;
+    const { self, clock, settler, waitForUnlock } = this.#options;
     const { quorum, unsettled, onHeld, onUnfit } = this.#owner;
     const { key } = entry;
     const held = await this.#askQuorum(entry);
@@ -129,23 +125,12 @@ export class StalledKeys {
     const lock = storedTransactionState(local)?.lock;
     if (lock !== undefined && lacking.length === 0) return await waitForUnlock(key, lock, clock.now() + timeoutMs);
     if (entry.rewrites >= rewritesMax) return onUnfit(lacking);
-    await this.#rewrite(entry, local.value?.length);
-  }
-
-  async #rewrite(entry: UnsettledKey, localBytes: number | undefined): Promise<void> {
-    const { clock, proposer, window } = this.#options;
-    const end = await window.admit(localBytes);
-    let bytes: number | undefined;
-    try {
-      if (!this.#isCurrent(entry) || !this.#owner.isAwaited()) return;
-      this.#running.set(entry.key, clock.now());
+    await settler.rewrite(key, local.value?.length, () => {
+      if (!this.#isCurrent(entry) || !this.#owner.isAwaited()) return undefined;
+      this.#running.set(key, clock.now());
       // A quorum that finds the key absent writes nothing, so every other attempt waits for all members.
-      const needsAllMembers = entry.rewrites++ % 2 === 1;
-      const { output } = await proposer.runIdentityRound(entry.key, clock.now() + timeoutMs, needsAllMembers);
-      bytes = entry.key.length + (output instanceof LockedBy ? 0 : (output?.payload.length ?? 0));
-    } finally {
-      end(bytes);
-    }
+      return { needsAllMembers: entry.rewrites++ % 2 === 1 };
+    });
   }
 
   /** Resolves with each store's ballot, and the local value. A store that does not answer in time is missing. */

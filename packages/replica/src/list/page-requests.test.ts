@@ -30,10 +30,13 @@ function requestPages(responseOf: (store: StoreId, request: ScanRequest) => Resp
       }
       return () => undefined;
     },
+    notify: () => undefined,
+    lastAttempt: 0,
   };
+  const peers = { queueMovedAtMs: () => Number.NEGATIVE_INFINITY };
   const part = { after: "k0", end: "l", entriesMax: 2 };
   const times = { deadline: 60_000, backoffMs: 10 };
-  const pages = requestQuorumPages({ self: a, exchange, clock, roundMs }, quorumContext, part, times);
+  const pages = requestQuorumPages({ self: a, exchange, peers, clock, roundMs }, quorumContext, part, times);
   const ended = pages.then((found) => ({ found, atMs: clock.now() }));
   return { clock, asked, ended };
 }

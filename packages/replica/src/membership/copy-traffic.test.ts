@@ -2,6 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { zeroBallot } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { memberOf } from "../test-support/acceptor.test-support.ts";
+import { TransferWindows } from "../ranges/transfer-windows.ts";
 import { CopyTraffic } from "./copy-traffic.ts";
 
 const roundTripMs = 100;
@@ -9,8 +10,9 @@ const roundTripMs = 100;
 function createTraffic(isResponsive = () => true) {
   const clock = { nowMs: 0, now: () => clock.nowMs };
   const peers = { roundTripMsOf: () => roundTripMs, quorumRoundTripMs: () => roundTripMs };
+  const windows = new TransferWindows(clock, { roundMs: 1_000 });
   const traffic = new CopyTraffic(
-    { self: memberOf("a").store, clock, peers, roundMs: 1_000, pageBytesMax: 1e6, isResponsive },
+    { self: memberOf("a").store, clock, peers, windows, roundMs: 1_000, pageBytesMax: 1e6, isResponsive },
     100,
   );
   /** Reads pages that each take `tookMs`. Returns the registers requested in the last one, and the pause after it. */

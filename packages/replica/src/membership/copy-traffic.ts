@@ -1,15 +1,16 @@
-import type { Copies, Effect, Member, ScanPage } from "@quorate/membership";
+import type { Effect, Member, ScanPage } from "@quorate/membership";
 import { CongestionWindow } from "@quorate/primitives";
 import type { Quorum, StoreId } from "@quorate/synod";
 import type { FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import { cursorBefore } from "../encoding/keys.ts";
 import type { Peers } from "../peers/peers.ts";
-import { type EndTransfer, TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
+import { type EndTransfer, type TransferWindows, bytesOf } from "../ranges/transfer-windows.ts";
 import { transferMs } from "../peers/weight.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
-export interface CopyTrafficOptions extends Pick<Dependencies, "self" | "pageBytesMax">, WindowLimits {
+export interface CopyTrafficOptions extends Pick<Dependencies, "self" | "pageBytesMax" | "roundMs"> {
+  readonly windows: TransferWindows;
   readonly clock: Pick<Clock, "now">;
   readonly peers: Pick<Peers, "roundTripMsOf" | "quorumRoundTripMs">;
   readonly isResponsive: (store: StoreId) => boolean;
@@ -27,8 +28,7 @@ interface Fill {
   readonly store: StoreId;
   /** When it must have arrived. Undefined while it waits for the window. */
   dueMs?: number;
-  /** Defined while it counts towards the window. */
-  end?: EndTransfer | undefined;
+  end?: EndTransfer;
 }
 
 /**
@@ -42,9 +42,8 @@ export class CopyTraffic {
   readonly #options: CopyTrafficOptions;
   readonly #pauseMaxMs: number;
   readonly #pageEntries = new Map<StoreId, CongestionWindow>();
-  readonly #window: TransferWindow;
-  /** Pages come from other stores, and in the other direction, than copies go. */
-  readonly #pageWindow: TransferWindow;
+  /** The stores that have received copies or rounds. Each transfer counts for all, because they may be behind one link. */
+  readonly #recipients = new Set<StoreId>();
   readonly #fills = new Set<Fill>();
   /** The time that each store needs for a sync. Without it, a slow disk would look like a narrow link. */
   readonly #syncMs = new Map<StoreId, number>();
@@ -53,13 +52,11 @@ export class CopyTraffic {
   constructor(options: CopyTrafficOptions, pauseMaxMs: number) {
     this.#options = options;
     this.#pauseMaxMs = pauseMaxMs;
-    this.#window = new TransferWindow(options.clock, options);
-    this.#pageWindow = new TransferWindow(options.clock, options);
   }
 
   /** The bytes of copies and rounds that the coordinator may have in flight. */
   get windowBytes(): number {
-    return this.#window.bytes;
+    return this.#options.windows.bytesOf([...this.#recipients]);
   }
 
   /** The pause before the next page is requested: the time by which the last one was late, up to a limit. */
@@ -75,35 +72,35 @@ export class CopyTraffic {
 
   /**
    * Calls `send` when the window has room for these copies, which must call its argument with their acknowledgement.
-   * Each recipient counts, because all may be behind one link. A repeated copy takes the place of the lost one.
+   * A repeated copy takes the place of the lost one.
    */
   async sendCopies(
     { batch, member: { store }, copies }: Extract<Effect, { readonly kind: "fill" }>,
     send: (onFilled: () => void) => void,
   ): Promise<void> {
-    const { clock, roundMs, isResponsive } = this.#options;
+    const { clock, roundMs, windows, isResponsive } = this.#options;
     const earlier = this.#fills.values().find((each) => each.batch === batch && each.store === store);
     if (earlier !== undefined && earlier.dueMs === undefined) return;
     const fill = earlier ?? { batch, store };
     if (earlier === undefined) {
       this.#fills.add(fill);
       // A dead store would hold up the others with every batch.
-      const bytes = isResponsive(store) ? sizeOf(copies) : 0;
-      fill.end = await this.#window.admit(bytes);
+      const bytes = isResponsive(store) ? bytesOf(copies) : 0;
+      fill.end = await windows.admit([...this.#recipients.add(store)], bytes);
       if (!this.#fills.has(fill)) return fill.end();
       fill.dueMs = clock.now() + this.#idleMsOf(store) + transferMs(bytes) + roundMs;
     }
     const sentAtMs = clock.now();
     send(() => {
       if (this.#syncMs.has(store)) this.recordSync(store, clock.now() - sentAtMs);
-      endFill(fill, { idleMs: this.#idleMsOf(store) });
+      fill.end?.({ idleMs: this.#idleMsOf(store) });
     });
   }
 
   /** Builds the request for the ballots that a recipient has from this key on. */
-  requestBallots(key: string): FencedBody {
+  requestBallots(store: StoreId, key: string): FencedBody {
     const entriesMax = Math.floor(Math.min(pageLimits.sizeMax, ...this.#pageEntries.values().map(({ size }) => size)));
-    const { bytes } = this.#pageWindow;
+    const bytes = this.#options.windows.bytesOf([store]);
     return { kind: "scan", after: cursorBefore(key), values: false, entriesMax, bytesMax: bytes, isPassing: true };
   }
 
@@ -113,14 +110,15 @@ export class CopyTraffic {
     for (const fill of this.#fills) {
       const isOverdue = nowMs >= (fill.dueMs ?? Number.POSITIVE_INFINITY);
       if (!inFlight.includes(fill.batch)) this.#fills.delete(fill);
-      if (isOverdue || !this.#fills.has(fill)) endFill(fill, isOverdue ? "overdue" : undefined);
+      if (isOverdue || !this.#fills.has(fill)) fill.end?.(isOverdue ? "overdue" : undefined);
     }
   }
 
   /** Begins the measurement of a round. It prepares and accepts with a quorum, and is then confirmed by `holders`. */
   beginRound(bytes: number, quorum: Quorum, holders: readonly Member[]): (isCopied: boolean) => void {
-    const { clock } = this.#options;
-    const [startedAtMs, end] = [clock.now(), this.#window.begin(bytes)];
+    const { self, clock, windows } = this.#options;
+    for (const { store } of holders) this.#recipients.add(store);
+    const [startedAtMs, end] = [clock.now(), windows.begin([...this.#recipients.add(self)], bytes)];
     return (isCopied) => {
       const syncMs = Math.min(...this.#syncMs.values());
       const phaseMs = this.#options.peers.quorumRoundTripMs(quorum) + (Number.isFinite(syncMs) ? syncMs : 0);
@@ -133,15 +131,15 @@ export class CopyTraffic {
   }
 
   requestPage({ member, after, values }: Extract<Effect, { readonly kind: "scan" }>): PageRequest {
-    const { self, clock, pageBytesMax } = this.#options;
+    const { self, clock, windows, pageBytesMax } = this.#options;
     const isLocal = member.store === self;
-    const [sentAtMs, end] = [clock.now(), this.#pageWindow.begin(0)];
-    const bytesMax = isLocal ? pageBytesMax : this.#pageWindow.bytes;
+    const [sentAtMs, end] = [clock.now(), windows.begin([member.store], 0)];
+    const bytesMax = isLocal ? pageBytesMax : windows.bytesOf([member.store]);
     const entries = this.#pageEntries.getOrInsertComputed(member.store, () => new CongestionWindow(pageLimits));
     const entriesMax = Math.floor(entries.size);
     const onPage = (page: ScanPage): void => {
       this.#lateMs = entries.record(entriesMax, entriesMax, clock.now() - sentAtMs);
-      if (!isLocal) end({ idleMs: this.#roundTripMsOf(member.store), bytes: sizeOf(page) });
+      if (!isLocal) end({ idleMs: this.#roundTripMsOf(member.store), bytes: bytesOf(page) });
     };
     return { body: { kind: "scan", after, values, entriesMax, bytesMax, isPassing: true }, onPage };
   }
@@ -154,16 +152,4 @@ export class CopyTraffic {
   #roundTripMsOf(store: StoreId): number {
     return this.#options.peers.roundTripMsOf(store) ?? 0;
   }
-}
-
-function endFill(fill: Fill, delivery: Parameters<EndTransfer>[0]): void {
-  fill.end?.(delivery);
-  fill.end = undefined;
-}
-
-function sizeOf({ keys, values = [] }: Copies | ScanPage): number {
-  let bytes = 0;
-  for (const { length } of keys) bytes += length;
-  for (const { length } of values) bytes += length;
-  return bytes;
 }

@@ -24,6 +24,8 @@ it("a range comparison reports only the keys that the local store lacks", () => 
   const there = { "a deleted, older there": 5, "c older there": 5, "f newer there": 9, "g only there": 9 };
   const page = { keys: Object.keys(there), ballots: Object.values(there).map((counter) => ballotOf(counter)) };
   const replies = new Map([["b" as StoreId, { ...page, values: undefined, end: undefined, total: 4 }]]);
-  const lacking = [...compareRange({ after: undefined, end: undefined, entries: own }, replies).lacking.values()].flat();
+  const lacking = [
+    ...compareRange({ after: undefined, end: undefined, entries: own }, replies).lacking.values(),
+  ].flat();
   expect(lacking.map(({ key }) => key)).toEqual(["f newer there", "g only there"]);
 });

@@ -64,7 +64,9 @@ export function rangeOfPage(after: string | undefined, { entries, last }: StoreP
 export function compareRange(range: LocalRange, comparisons: ReadonlyMap<StoreId, PeerComparison>): RangeComparison {
   const { entries } = range;
   const [keys, ballots] = [entries.map(([key]) => key), entries.map(([, { accepted }]) => accepted)];
-  const pages = new Map<StoreId | "own", MergeablePage>([["own", { keys, ballots, values: undefined, end: range.end }]]);
+  const pages = new Map<StoreId | "own", MergeablePage>([
+    ["own", { keys, ballots, values: undefined, end: range.end }],
+  ]);
   for (const [store, finding] of comparisons) if (typeof finding !== "string") pages.set(store, finding);
   const lacking = new Map<StoreId, MissingRegister[]>();
   if (pages.size === 1) return { lacking, rest: undefined };

@@ -2,6 +2,7 @@ import type { Member } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
 import { expect, it } from "vitest";
 import type { Context } from "../peers/exchange.ts";
+import { TransferWindows } from "../ranges/transfer-windows.ts";
 import { RepairJobs, type RepairJobsOptions } from "./jobs.ts";
 
 const member = { node: "b", store: "b", address: "b" } as Member;
@@ -15,9 +16,13 @@ it("R54: a copy from a silent member runs rounds only for the values that the st
   const rewritten: string[] = [];
   const jobs = new RepairJobs({
     clock: { now: () => 0 },
-    limits: { roundMs: 1_000 },
+    limits: { payloadBytesMax: 1 },
+    windows: new TransferWindows({ now: () => 0 }, { roundMs: 1_000 }),
     host: { cachedRegisterOf: () => undefined, loadRegister: async (key: string) => stored.get(key) },
-    currentConfiguration: { configuration: { kind: "stable", epoch: 1, members: [member] } },
+    currentConfiguration: {
+      configuration: { kind: "stable", epoch: 1, members: [member] },
+      dataQuorumContext: () => ({ members: [member] }),
+    },
     peers: { quorumRoundTripMs: () => 0 },
     requests: { fetch: async () => undefined },
     proposer: {

@@ -27,7 +27,10 @@ function createFixture(response?: ResponseBody) {
         if (response !== undefined) onResponse("s2" as StoreId, response);
         return () => undefined;
       },
+      notify: () => undefined,
+      lastAttempt: 0,
     },
+    peers: { queueMovedAtMs: () => Number.NEGATIVE_INFINITY },
     clock: {
       now: () => nowMs,
       defer: (task) => task(),

@@ -1,10 +1,10 @@
 import type { Copies, Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import type { Context, Exchange } from "../peers/exchange.ts";
+import type { Context } from "../peers/exchange.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
-import type { Clock } from "../api/ports.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 import { digestOf } from "../encoding/digest.ts";
+import { Fetch, type FetchOptions, type Silence } from "../ranges/fetch.ts";
 import type { PeerComparison, LocalRange } from "./anti-entropy-pass.ts";
 
 /**
@@ -18,9 +18,7 @@ const initialTimeoutFactor = 5;
  */
 const retriesMax = 5;
 
-export interface RepairRequestsOptions {
-  readonly exchange: Pick<Exchange, "request">;
-  readonly clock: Clock;
+export interface RepairRequestsOptions extends FetchOptions {
   /** How long to wait for a member's response once another member has responded. */
   readonly timeoutMs: number;
   /** Whether a frame has arrived from a store since `sinceMs`. */
@@ -28,8 +26,6 @@ export interface RepairRequestsOptions {
   /** Called when a request to a store is retried, because accepts may have been lost too. */
   readonly onRetry: (store: StoreId) => void;
 }
-
-type CompareBody = Extract<FencedBody, { readonly kind: "compare" }>;
 
 /** A range of this store, with this store's lag. */
 type ComparedRange = LocalRange & { readonly standing: ReplicationLag };
@@ -52,30 +48,27 @@ export interface Fetched {
 /** Sends the requests of anti-entropy. */
 export class RepairRequests {
   readonly #options: RepairRequestsOptions;
-  readonly #waiting = new Set<() => void>();
+  readonly #running = new Set<Fetch>();
 
   constructor(options: RepairRequestsOptions) {
     this.#options = options;
   }
 
   /** Compares a range of this store with the same range of other members. */
-  compare(members: readonly Member[], context: Context, range: ComparedRange): Promise<readonly CompareResponse[]> {
-    const waiting = new Set<() => void>();
+  async compare(
+    members: readonly Member[],
+    context: Context,
+    range: ComparedRange,
+  ): Promise<readonly CompareResponse[]> {
     const { after, end, entries, standing } = range;
     const request = { kind: "compare", after, end, digest: digestOf(entries), standing } as const;
-    return Promise.all(members.map((member) => this.#compare(member, context, request, waiting)));
-  }
-
-  async #compare(
-    member: Member,
-    context: Context,
-    request: CompareBody,
-    others: Set<() => void>,
-  ): Promise<CompareResponse> {
-    const response = await this.#sendWithRetries(member, context, request, others);
-    if (response?.kind === "same") return { finding: "same", standing: response.standing };
-    if (response?.kind === "differs") return { finding: response.page, standing: response.standing };
-    return { finding: "silent", standing: undefined };
+    const responses = await this.#ask(members, context, request);
+    return members.map(({ store }) => {
+      const response = responses.get(store);
+      if (response?.kind === "same") return { finding: "same", standing: response.standing };
+      if (response?.kind === "differs") return { finding: response.page, standing: response.standing };
+      return { finding: "silent", standing: undefined };
+    });
   }
 
   /**
@@ -88,8 +81,8 @@ export class RepairRequests {
     keys: readonly string[],
     bytesMax: number,
   ): Promise<Fetched | "stale" | undefined> {
-    const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys, bytesMax });
-    if (isStale(response)) return "stale";
+    const response = (await this.#ask([member], context, { kind: "fetch", keys, bytesMax })).get(member.store);
+    if (response?.kind === "refused" && response.why === "stale") return "stale";
     if (response?.kind !== "fetched") return undefined;
     const { copies, recorded = [] } = response;
     const last = Math.max(...[copies.keys, recorded].map((list) => keys.indexOf(list.at(-1) ?? "")));
@@ -97,57 +90,26 @@ export class RepairRequests {
   }
 
   stop(): void {
-    for (const end of this.#waiting) end();
+    for (const fetch of this.#running) fetch.end();
   }
 
-  /**
-   * Sends a request to a member. Resolves with undefined on timeout or after `stop`. The first reply shortens the
-   * timeouts of the `others`, which received the same request.
-   */
-  #sendWithRetries(
-    member: Member,
-    context: Context,
-    body: FencedBody,
-    others: Set<() => void> = new Set(),
-  ): Promise<ResponseBody | undefined> {
-    const { exchange, clock, timeoutMs, hasReceivedSince, onRetry } = this.#options;
-    const asksForValues = body.kind === "fetch";
-    return new Promise((resolve) => {
-      let sentAtMs = clock.now();
-      const attempts: (() => void)[] = [];
-      const settle = (response: ResponseBody | undefined) => {
-        this.#waiting.delete(giveUp);
-        others.delete(shortenTimeout);
-        cancel();
-        for (const cancelAttempt of attempts) cancelAttempt();
-        if (response !== undefined) for (const each of others) each();
-        resolve(response);
-      };
-      const giveUp = () => settle(undefined);
-      const shortenTimeout = () => {
-        cancel();
-        cancel = clock.after(timeoutMs, retry);
-      };
-      const retry = () => {
-        // A frame from the first round of a full wait may have been in flight already, and its sender dead. But a large
-        // value holds up every later frame on a narrow link, so a request for values accepts that frame.
-        const recentMs = clock.now() - (initialTimeoutFactor - 1) * timeoutMs;
-        const sinceMs = asksForValues ? sentAtMs : Math.max(sentAtMs, recentMs);
-        if (attempts.length > retriesMax || !hasReceivedSince(member.store, sinceMs)) return giveUp();
-        onRetry(member.store);
-        sentAtMs = clock.now();
-        cancel = clock.after(initialTimeoutFactor * timeoutMs, retry);
-        send();
-      };
-      const send = () => attempts.push(exchange.request([member], context, body, (_, response) => settle(response)));
-      let cancel = clock.after(initialTimeoutFactor * timeoutMs, retry);
-      others.add(shortenTimeout);
-      this.#waiting.add(giveUp);
-      send();
-    });
+  /** A member that times out, or has not responded by `stop`, is missing. Each reply shortens the wait for the others. */
+  #ask(members: readonly Member[], context: Context, body: FencedBody): Promise<ReadonlyMap<StoreId, ResponseBody>> {
+    const { clock, timeoutMs, hasReceivedSince, onRetry } = this.#options;
+    const [asksForValues, waitMs] = [body.kind === "fetch", initialTimeoutFactor * timeoutMs];
+    const [startedAtMs, retriedAtMs] = [clock.now(), new Map<StoreId, number>()];
+    const extend = ({ store, waits }: Silence): number | undefined => {
+      // A frame from the first round of a full wait may have been in flight already, and its sender dead. But a large
+      // value holds up every later frame on a narrow link, so a request for values accepts that frame.
+      const sentAtMs = retriedAtMs.get(store) ?? startedAtMs;
+      const sinceMs = asksForValues ? sentAtMs : Math.max(sentAtMs, clock.now() - waitMs + timeoutMs);
+      if (waits > retriesMax || !hasReceivedSince(store, sinceMs)) return undefined;
+      onRetry(store);
+      retriedAtMs.set(store, clock.now());
+      return waitMs;
+    };
+    const fetch: Fetch = new Fetch(this.#options, context, { waitMs, extend }, () => fetch.waitFor(timeoutMs));
+    this.#running.add(fetch);
+    return fetch.ask(members, body).ended.finally(() => this.#running.delete(fetch));
   }
-}
-
-function isStale(response: ResponseBody | undefined): boolean {
-  return response?.kind === "refused" && response.why === "stale";
 }

@@ -10,10 +10,13 @@ export class Links {
   isUplinkShared = false;
   /** The size of the values that were sent. The rest of a frame is negligible. */
   sentBytes = 0;
+  /** A node that is down. Nothing is sent to it. */
+  down: string | undefined;
   readonly #freeAtMs = new Map<string, number>();
 
   readonly transport = (transport: Transport, clock: Clock): Transport =>
     wrapConnections(transport, (connection, peer) => (frame) => {
+      if (peer === this.down) return;
       const link = this.isUplinkShared ? frame.from.node : `${frame.from.node} ${peer}`;
       const bytes = frame.messages.flatMap(({ body }) => valuesOf(body)).reduce((sum, { length }) => sum + length, 0);
       const sentAtMs = Math.max(clock.now(), this.#freeAtMs.get(link) ?? 0) + bytes / this.bytesPerMs;

@@ -99,7 +99,12 @@ export class LockFreeReader {
    * A key on which the stores differ is being written. Its round would wait for a turn (R39), and the second read would
    * find a later write, so that the transaction of a caller that needs the contents would wait for another.
    */
-  async #readUnlessBusy(keys: readonly string[], deadline: number, isNeeded: boolean, bytesMax?: number): Promise<Contents | undefined> {
+  async #readUnlessBusy(
+    keys: readonly string[],
+    deadline: number,
+    isNeeded: boolean,
+    bytesMax?: number,
+  ): Promise<Contents | undefined> {
     let isBusy = false;
     const skipRound = (): boolean => (isBusy = isNeeded && keys.length > 1);
     return await this.#readTwice(keys, async (some) => {
@@ -135,7 +140,12 @@ export class LockFreeReader {
     return keys.every((key) => before.get(key)?.revision === after.get(key)?.revision) ? before : undefined;
   }
 
-  async #readEach(keys: readonly string[], deadline: number, skipRound: () => boolean, bytesMax?: number): Promise<Contents> {
+  async #readEach(
+    keys: readonly string[],
+    deadline: number,
+    skipRound: () => boolean,
+    bytesMax?: number,
+  ): Promise<Contents> {
     const read = (key: string) =>
       this.#options.read(key, deadline, {
         readBehindLock: (lock) => this.#readBehindLock(key, lock, deadline),

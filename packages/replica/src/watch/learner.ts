@@ -20,11 +20,12 @@ import type { Dependencies } from "../dependencies/dependencies.ts";
 export interface LearnerOptions
   extends Pick<
       CommitDetectorOptions,
-      "self" | "phases" | "ballots" | "waitForUnlock" | "proposer" | "clock" | "limits" | "ignoreOperationError"
+      "self" | "phases" | "ballots" | "waitForUnlock" | "clock" | "limits" | "ignoreOperationError"
     >,
-    Pick<MissedKeysOptions, "roundMs" | "exchange" | "peers">,
+    Pick<MissedKeysOptions, "windows" | "exchange" | "peers">,
     Pick<RangeLearnerOptions, "lister">,
     Pick<Dependencies, "process" | "host" | "currentConfiguration"> {
+  readonly proposer: CommitDetectorOptions["proposer"] & MissedKeysOptions["proposer"];
   readonly sharedStreams: Pick<SharedStreams, "join">;
   /** Throws if this node may not serve clients any more. */
   readonly checkServing: () => void;

@@ -1,14 +1,14 @@
 import { type Ballot, type Register, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
 import type { ScannedKey } from "../list/pass.ts";
 import { type Requester, sendToMembers } from "../membership/requests.ts";
-import { ReadWindow, type ReadWindowOptions } from "../peers/read-window.ts";
+import { Settler, type SettlerOptions } from "../ranges/settler.ts";
 import type { CommitDetector, CommitDetectorOptions } from "./commit-detector.ts";
 import { type Chosen, isLocked } from "./view.ts";
 
 export interface MissedKeysOptions
   extends Pick<CommitDetectorOptions, "self" | "isUnseen" | "position" | "learn" | "ignoreOperationError">,
     Pick<Requester, "exchange" | "clock">,
-    Pick<ReadWindowOptions, "roundMs" | "limits" | "peers"> {
+    Pick<SettlerOptions, "windows" | "limits" | "peers" | "proposer"> {
   readonly currentConfiguration: CommitDetectorOptions["currentConfiguration"] & Requester["currentConfiguration"];
   readonly commitDetector: Pick<
     CommitDetector,
@@ -30,11 +30,11 @@ const readMs = 5_000;
 /** Reads the scanned keys that a store has missed. */
 export class MissedKeys {
   readonly #options: MissedKeysOptions;
-  readonly #window: ReadWindow;
+  readonly #settler: Settler;
 
   constructor(options: MissedKeysOptions) {
     this.#options = options;
-    this.#window = new ReadWindow(options);
+    this.#settler = new Settler(options, "background");
   }
 
   /** Resolves when each key has been learned, or handed to the commit detector. */
@@ -43,7 +43,7 @@ export class MissedKeys {
     const reads: Promise<void>[] = [];
     for (const scanned of keys) {
       const { key, ballot } = scanned;
-      const end = await this.#window.admit();
+      const end = await this.#settler.admit();
       // A copy or a write may have brought the value meanwhile.
       const isNeeded = !scan.isStopped() && isUnseen(key, ballot);
       if (!isNeeded || commitDetector.isReported(key)) {
@@ -51,7 +51,7 @@ export class MissedKeys {
         end();
         continue;
       }
-      reads.push(this.#readKey(scanned, scan).then(end));
+      reads.push(this.#readKey(scanned, scan).then(end).finally(end));
     }
     await Promise.all(reads);
   }

@@ -24,6 +24,9 @@ type Source = Omit<StoreRanges, "ranges"> & Partial<Pick<StoreRanges, "ranges">>
 /** The number of extra registers that a store may have and still be compared with the requester's page in one step. */
 const extraEntriesMax = 64;
 
+/** The part of a page that the values may fill if they are sent because a checksum differs. */
+const mismatchShare = 1 / 16;
+
 /** Limits the reads with which a store confirms a run of tombstones. */
 const confirmation = { readsMax: 256, entriesMax: 256 };
 
@@ -49,11 +52,16 @@ export async function scanRange(
   }
   const rest = { end: upTo, total: total(), sum };
   if (requesterSum === sum && upTo === undefined) return { keys: [], ballots: [], values: undefined, ...rest };
+  // The requester expects a checksum to match, and has no room in its window for a whole page of values (R54).
+  let bytesLeft = values && requesterSum !== undefined ? pageBytesMax * mismatchShare : Number.POSITIVE_INFINITY;
+  const last = entries.findIndex(([, { value }]) => (bytesLeft -= value?.length ?? 0) < 0);
+  const sent = last < 0 ? entries : entries.slice(0, last + 1);
   return {
-    keys: entries.map(([key]) => key),
-    ballots: entries.map(([, { accepted }]): Ballot => accepted),
-    values: values ? entries.map(([, { value }]) => value as Uint8Array) : undefined,
+    keys: sent.map(([key]) => key),
+    ballots: sent.map(([, { accepted }]): Ballot => accepted),
+    values: values ? sent.map(([, { value }]) => value as Uint8Array) : undefined,
     ...rest,
+    end: sent.length < entries.length ? sent.at(-1)?.[0] : upTo,
   };
 }
 

@@ -1,11 +1,20 @@
 import { describe, expect, it } from "vitest";
-import { TransferWindow } from "./transfer-window.ts";
+import type { StoreId } from "@quorate/synod";
+import { type Priority, TransferWindows } from "./transfer-windows.ts";
 
 const [kibibyte, mebibyte] = [1024, 1024 ** 2];
 
 function createWindow(waitingBytesMax?: number) {
   let nowMs = 0;
-  const window = new TransferWindow({ now: () => nowMs }, { roundMs: 1_000, waitingBytesMax });
+  const windows = new TransferWindows({ now: () => nowMs }, { roundMs: 1_000, waitingBytesMax });
+  const stores = ["b" as StoreId];
+  const window = {
+    get bytes() {
+      return windows.bytesOf(stores);
+    },
+    begin: (bytes: number) => windows.begin(stores, bytes),
+    admit: (bytes: number) => windows.admit(stores, bytes),
+  };
   /** Sends a fraction of the window over a link with a round trip of 20 ms, and returns the window afterwards. */
   const send = (tookMs: number, fraction = 1): number => {
     const end = window.begin(fraction * window.bytes);
@@ -39,6 +48,11 @@ describe("a transfer window (R54)", () => {
     expect([window.bytes, send(20)]).toEqual([128 * kibibyte, 256 * kibibyte]);
   });
 
+  it("falls below its first size once that has queued for a round timeout", () => {
+    const { send } = createWindow();
+    expect([send(20, 0.01), send(1_100), send(20)]).toEqual([128 * kibibyte, 32 * kibibyte, 64 * kibibyte]);
+  });
+
   it("does not grow while it is mostly unused", () => {
     expect(createWindow().send(20, 0.25)).toBe(128 * kibibyte);
   });
@@ -64,5 +78,39 @@ describe("a transfer window (R54)", () => {
     endFirst();
     await Promise.resolve();
     expect(admitted).toEqual([mebibyte]);
+  });
+});
+
+describe("the windows of a node (R54)", () => {
+  /** Each transfer fills the windows of its stores, whose names are letters. */
+  function createWindows() {
+    const windows = new TransferWindows({ now: () => 0 }, { roundMs: 1_000 });
+    const running = new Map<string, () => void>();
+    const settled = async () => (await Promise.resolve(), [...running.keys()]);
+    const admit = (name: string, stores: string, priority?: Priority) => {
+      void windows.admit(stores.split("") as StoreId[], mebibyte, priority).then((end) => running.set(name, end));
+      return settled();
+    };
+    const end = (name: string) => (running.get(name)?.(), running.delete(name), settled());
+    return { admit, end };
+  }
+
+  it("hold up only the transfers of their own stores, which do not overtake each other", async () => {
+    const { admit, end } = createWindows();
+    await admit("first", "b");
+    expect(await admit("other", "c")).toEqual(["first", "other"]);
+    await admit("round", "bc");
+    await admit("later", "c");
+    expect(await end("other")).toEqual(["first"]);
+    expect(await end("first")).toEqual(["round"]);
+  });
+
+  it("let a client pass the background, which still has one transfer", async () => {
+    const { admit, end } = createWindows();
+    await admit("copy", "b");
+    await admit("next copy", "b");
+    expect(await admit("list", "b", "client")).toEqual(["copy", "list"]);
+    expect(await admit("next list", "b", "client")).toEqual(["copy", "list"]);
+    expect(await end("copy")).toEqual(["list", "next copy"]);
   });
 });

@@ -1,0 +1,145 @@
+import type { ScanPage } from "@quorate/membership";
+import { BoundedMap, CongestionWindow } from "@quorate/primitives";
+import type { StoreId } from "@quorate/synod";
+import type { Clock } from "../api/ports.ts";
+import { peersMax } from "../peers/peers.ts";
+import { transferMs } from "../peers/weight.ts";
+
+/** The bounds of a window. The lower one keeps a transfer moving on a busy node. */
+const bytesMin = 128 * 1024;
+const bytesMax = 8 * 1024 * 1024;
+
+/** The lower bound once a transfer has queued for a round timeout. At 1 Mbit/s, the usual one alone takes that long. */
+const narrowBytesMin = 32 * 1024;
+
+/** The delay that a transfer may add to other messages, as a fraction of the round timeout. */
+const queueShare = 1 / 8;
+
+export interface WindowLimits {
+  readonly roundMs: number;
+  readonly waitingBytesMax?: number | undefined;
+}
+
+/** What a transfer that has arrived says about its links. */
+export interface Delivery {
+  /** The time that its round trips take on idle links. */
+  readonly idleMs: number;
+  /** Its size, if only the response has revealed it. */
+  readonly bytes?: number | undefined;
+}
+
+/** Ends a transfer. One that was lost or abandoned has no delivery. Only the first call counts. */
+export type EndTransfer = (delivery?: Delivery | "overdue") => void;
+
+/** A client's transfer goes before those of the background. */
+export type Priority = "client" | "background";
+
+interface Window {
+  congestion: CongestionWindow;
+  readonly inFlight: Record<Priority, number>;
+  deliveredAtMs: number;
+}
+
+interface Waiter {
+  readonly stores: readonly StoreId[];
+  readonly start: () => void;
+}
+
+/**
+ * Counts and queues the bytes of all transfers to and from each store, because votes share those links (R54). A
+ * transfer counts in the window of every store that it may reach. A value that exceeds a window travels alone.
+ */
+export class TransferWindows {
+  readonly #clock: Pick<Clock, "now">;
+  readonly #limits: WindowLimits;
+  readonly #windows = new BoundedMap<StoreId, Window>(peersMax);
+  readonly #waiting = { client: new Set<Waiter>(), background: new Set<Waiter>() };
+
+  constructor(clock: Pick<Clock, "now">, limits: WindowLimits) {
+    this.#clock = clock;
+    this.#limits = limits;
+  }
+
+  /** Returns the smallest window of these stores. */
+  bytesOf(stores: readonly StoreId[]): number {
+    const sizes = stores.map((store) => Math.floor(this.#windowOf(store).congestion.size));
+    return sizes.length === 0 ? bytesMin : Math.min(...sizes);
+  }
+
+  /** Counts a transfer that its sender has already fitted to the windows. */
+  begin(stores: readonly StoreId[], likelyBytes: number, priority: Priority = "background"): EndTransfer {
+    const [startedAtMs, bytes] = [this.#clock.now(), Math.ceil(likelyBytes)];
+    const counted = stores.map((store) => this.#windowOf(store)).map((window) => ({ window, others: usedOf(window) }));
+    for (const { window } of counted) window.inFlight[priority] += bytes;
+    return (delivery) => {
+      const nowMs = this.#clock.now();
+      for (const { window, others } of counted.splice(0)) {
+        const { congestion } = window;
+        if (delivery === "overdue") congestion.recordTimeout(bytes, usedOf(window));
+        window.inFlight[priority] -= bytes;
+        if (typeof delivery !== "object") continue;
+        window.deliveredAtMs = nowMs;
+        const [actualBytes, extraMs] = [delivery.bytes ?? bytes, Math.max(0, nowMs - startedAtMs - delivery.idleMs)];
+        // The first transfer meets no queue, but a large one may have spent its time on a narrow link.
+        if (congestion.baselineMs === Number.POSITIVE_INFINITY)
+          congestion.record(0, 0, Math.max(0, extraMs - transferMs(actualBytes)));
+        congestion.record(actualBytes, Math.max(others, usedOf(window)) + actualBytes, extraMs);
+        const isNarrow = congestion.size === bytesMin && extraMs - congestion.baselineMs > this.#limits.roundMs;
+        if (!isNarrow) continue;
+        window.congestion = this.#createCongestion(narrowBytesMin);
+        window.congestion.record(0, 0, congestion.baselineMs);
+      }
+      this.#startWaiting();
+    };
+  }
+
+  /** Begins a transfer when its windows have room, in the order of the calls. */
+  admit(stores: readonly StoreId[], bytes: number, priority: Priority = "background"): Promise<EndTransfer> {
+    return new Promise((resolve) => {
+      this.#waiting[priority].add({ stores, start: () => resolve(this.begin(stores, bytes, priority)) });
+      this.#startWaiting();
+    });
+  }
+
+  #startWaiting(): void {
+    for (const priority of ["client", "background"] as const) {
+      const awaited = new Set<StoreId>();
+      const hasRoom = (store: StoreId): boolean => {
+        const window = this.#windowOf(store);
+        // Neither priority can starve the other, even with a request to a dead store.
+        return !awaited.has(store) && (usedOf(window) < window.congestion.size || window.inFlight[priority] === 0);
+      };
+      for (const waiter of this.#waiting[priority]) {
+        if (waiter.stores.every(hasRoom) && this.#waiting[priority].delete(waiter)) waiter.start();
+        else for (const store of waiter.stores) awaited.add(store);
+      }
+    }
+  }
+
+  #windowOf(store: StoreId): Window {
+    const [known, nowMs] = [this.#windows.get(store), this.#clock.now()];
+    // After a pause or a timeout, the link may be narrower than when the window was measured.
+    const isCurrent = known !== undefined && (usedOf(known) > 0 || nowMs - known.deliveredAtMs <= this.#limits.roundMs);
+    if (isCurrent) return known;
+    const inFlight = { client: 0, background: 0 };
+    const window = { congestion: this.#createCongestion(bytesMin), inFlight, deliveredAtMs: nowMs };
+    this.#windows.set(store, window);
+    return window;
+  }
+
+  #createCongestion(sizeMin: number): CongestionWindow {
+    const { roundMs, waitingBytesMax = Number.POSITIVE_INFINITY } = this.#limits;
+    // A receiver with the same limits drops the requests that exceed its queue.
+    const sizeMax = Math.max(bytesMin, Math.min(bytesMax, waitingBytesMax / 2));
+    return new CongestionWindow({ sizeMin, sizeMax, delayMsMax: queueShare * roundMs, isBackground: true });
+  }
+}
+
+/** Returns the size of a page or a batch of copies. */
+export function bytesOf({ keys, values = [] }: Pick<ScanPage, "keys" | "values">): number {
+  return [...keys, ...values].reduce((sum, { length }) => sum + length, 0);
+}
+
+function usedOf({ inFlight }: Window): number {
+  return inFlight.client + inFlight.background;
+}
