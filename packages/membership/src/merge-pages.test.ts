@@ -26,11 +26,11 @@ function pageOf({ counters, count, shows }: { counters: number[]; count: number;
   };
 }
 
-it("a merge shows each key's highest ballot, its holders and its value, as far as all pages reach (R5, R6)", () => {
+it("a merge shows each key's highest ballot, its holders and its value, as far as all pages reach (R5, R6)", async () => {
   const property = fc.property(fc.array(store, { minLength: 1, maxLength: 4 }), (stores) => {
     const covered = Math.min(...stores.map(({ count }) => count));
     const expected = keys.slice(0, covered).flatMap((key, at) => {
-      const versions = stores.map(({ counters, shows }, index) => ({ counter: counters[at]!, shows, index }));
+      const versions = stores.map(({ counters, shows }, index) => ({ counter: counters[at], shows, index }));
       const highest = Math.max(...versions.map(({ counter }) => counter));
       const holders = versions.filter(({ counter }) => counter === highest);
       const sized = versions.filter(({ counter, shows }) => counter > 0 && shows !== "ballots");
@@ -48,5 +48,5 @@ it("a merge shows each key's highest ballot, its holders and its value, as far a
     const pages = new Map(stores.map(pageOf).entries());
     expect([[...mergePages(pages)], lowestEndOf(pages)]).toEqual([expected, keys[covered - 1]]);
   });
-  fc.assert(property, { seed: Number(process.env["SEED"] ?? 1), numRuns: 500 });
+  await fc.assert(property, { seed: Number(process.env["SEED"] ?? 1), numRuns: 500 });
 });
