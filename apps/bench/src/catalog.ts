@@ -22,6 +22,7 @@ import { watchSuite } from "./scenarios/watches.ts";
 import type { Suite } from "./suite.ts";
 import { applicationSuites, gatewaySuite } from "./workloads/applications.ts";
 import { membersSuite, scaleSuite, witnessSuite } from "./workloads/cluster-variants.ts";
+import { coordinationSuites } from "./workloads/coordination.ts";
 import { operationSuites } from "./workloads/operations.ts";
 import { stockLargeSuite, stockSuite } from "./workloads/stock.ts";
 
@@ -67,6 +68,7 @@ export function listSuites({
     bulkSuite(10_000),
     backupSuite(100_000),
     ...applicationSuites,
+    ...coordinationSuites,
     actorSuite,
     ...operationSuites(isFull),
     watchSuite,

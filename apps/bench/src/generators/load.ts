@@ -8,7 +8,7 @@ export type Operation =
   | "put"
   /** A put of a key that has never been written. */
   | "create"
-  /** A transaction that puts two keys without reading them. */
+  /** A transaction that puts several keys without reading them. */
   | "txn"
   /** Two gets and then two puts: the requests of a transfer, without its atomicity. */
   | "gets-and-puts"
@@ -55,7 +55,7 @@ export interface Load {
     | { readonly kind: "paced"; readonly perSecond: number };
   readonly keys: Keys;
   readonly valueBytes: number;
-  /** The number of keys that a transfer changes. */
+  /** The number of keys that a transfer or transaction changes. Default: 2. */
   readonly accounts?: number;
   /** Puts of other keys that run beside the load. Only their failures are counted. */
   readonly background?: { readonly perSecond: number; readonly valueBytes: number };

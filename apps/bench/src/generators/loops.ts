@@ -144,14 +144,14 @@ async function performOperation(driver: Driver, state: State): Promise<number | 
 /** Sends an operation that has no conflicts to retry. */
 function sendOperation(driver: Driver, state: State, operation: PlainOperation, key: string): Promise<void> {
   const { random, value } = state;
-  const { keys } = state.load;
+  const { keys, accounts = 2 } = state.load;
   switch (operation) {
     case "put":
       return driver.put(key, value);
     case "create":
       return driver.put(formatKey(keys, "") + randomUUID(), value);
     case "txn":
-      return driver.putAll?.(pickDistinctKeys(keys, 2, random), value) ?? throwUnsupported(operation);
+      return driver.putAll?.(pickDistinctKeys(keys, accounts, random), value) ?? throwUnsupported(operation);
     case "gets-and-puts":
       return getAndPut(driver, pickDistinctKeys(keys, 2, random), value);
     case "idempotent":

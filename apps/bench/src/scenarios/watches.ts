@@ -24,7 +24,7 @@ export const watchSuite: Suite<Cell & { readonly watchers: number }> = {
     title: `${watchers} watchers of ${KEYS.count} keys at ${PER_SECOND} puts/s`,
     watchers,
   })),
-  supports: ["quorate", "etcd"],
+  supports: ["quorate", "etcd", "gateway"],
   // Each measurement runs three loads.
   timing: ({ jitWarmUpMs, warmUpMs }) => ({ jitWarmUpMs: jitWarmUpMs / 2, warmUpMs: warmUpMs / 4 }),
   async deploy({ system, onClose }) {

@@ -50,14 +50,6 @@ export const applicationSuites: readonly Suite<Workload>[] = [
   },
   {
     ...local,
-    cells: [
-      defineWorkload("app/lock-1", "acquiring and releasing a lock", { ...sequential, operation: "lock", keys: 1 }),
-      defineWorkload("app/locks", "acquiring and releasing one of 3,000 locks", { ...puts, operation: "lock" }),
-      defineWorkload("app/leased", "puts of 300 keys with one lease", { ...puts, operation: "leased", keys: 300 }),
-    ],
-  },
-  {
-    ...local,
     cells: [defineWorkload("app/starvation", "transfers among 4 accounts", { ...transfers, keys: 4, callers: 64 })],
     timing: ({ measureMs }) => ({ repetitions: 1, measureMs: 12 * measureMs }),
   },
