@@ -32,9 +32,14 @@ export class WireWriter {
     return this.#position - this.#start;
   }
 
+  /** Makes room for this many more bytes, so that the message is not moved while they are written. */
+  reserve(bytes: number): void {
+    if (this.#position + bytes > this.#chunk.length) this.#grow(bytes);
+  }
+
   /** Writes an integer or enum field. */
   varint(field: number, value: number): void {
-    this.#reserve(20);
+    this.reserve(20);
     this.#varint(field * 8 + varintType);
     this.#varint(value);
   }
@@ -43,7 +48,7 @@ export class WireWriter {
   uint64(field: number, value: number | string): void {
     const asNumber = Number(value);
     if (Number.isSafeInteger(asNumber)) return this.varint(field, asNumber);
-    this.#reserve(20);
+    this.reserve(20);
     this.#varint(field * 8 + varintType);
     let rest = BigInt.asUintN(64, BigInt(value));
     for (; rest >= 0x80n; rest >>= 7n) this.#chunk[this.#position++] = Number(rest & 0x7fn) | 0x80;
@@ -55,7 +60,7 @@ export class WireWriter {
   }
 
   double(field: number, value: number): void {
-    this.#reserve(18);
+    this.reserve(18);
     this.#varint(field * 8 + doubleType);
     this.#view.setFloat64(this.#position, value, true);
     this.#position += 8;
@@ -65,22 +70,22 @@ export class WireWriter {
   text(field: number, value: string): void {
     const { length } = value;
     if (length <= shortTextLength) {
-      this.#reserve(11 + length);
+      this.reserve(11 + length);
       this.#varint(field * 8 + bytesType);
       if (this.#tryWriteAscii(value)) return;
     } else {
-      this.#reserve(10);
+      this.reserve(10);
       this.#varint(field * 8 + bytesType);
     }
     const bytes = Buffer.byteLength(value);
-    this.#reserve(10 + bytes);
+    this.reserve(10 + bytes);
     this.#varint(bytes);
     this.#position += this.#chunk.write(value, this.#position, bytes, "utf8");
   }
 
   bytes(field: number, value: Uint8Array): void {
     const { length } = value;
-    this.#reserve(20 + length);
+    this.reserve(20 + length);
     this.#varint(field * 8 + bytesType);
     this.#varint(length);
     this.#chunk.set(value, this.#position);
@@ -89,21 +94,21 @@ export class WireWriter {
 
   /** Writes the tag and the length of a field, whose bytes the caller appends to the finished message. */
   bytesPrefix(field: number, length: number): void {
-    this.#reserve(20);
+    this.reserve(20);
     this.#varint(field * 8 + bytesType);
     this.#varint(length);
   }
 
   /** Appends fields that are already encoded. */
   fields(encoded: Uint8Array): void {
-    this.#reserve(encoded.length);
+    this.reserve(encoded.length);
     this.#chunk.set(encoded, this.#position);
     this.#position += encoded.length;
   }
 
   /** Inserts encoded fields before everything written since the last {@link finish}. No nested message may be open. */
   prepend(encoded: Uint8Array): void {
-    this.#reserve(encoded.length);
+    this.reserve(encoded.length);
     this.#chunk.copyWithin(this.#start + encoded.length, this.#start, this.#position);
     this.#chunk.set(encoded, this.#start);
     this.#position += encoded.length;
@@ -114,7 +119,7 @@ export class WireWriter {
    * turns out to have a different width, the content has to be moved.
    */
   begin(field: number, expectedBytes = 0): void {
-    this.#reserve(20);
+    this.reserve(20);
     this.#varint(field * 8 + bytesType);
     const reserved = varintLength(expectedBytes);
     this.#position += reserved;
@@ -133,7 +138,7 @@ export class WireWriter {
     const length = this.#position - content;
     const moved = varintLength(length) - reserved;
     if (moved !== 0) {
-      this.#reserve(moved);
+      this.reserve(moved);
       // Read the offset again, because reserving space may have moved the message to a new buffer.
       content = this.#contents[level] ?? 0;
       this.#chunk.copyWithin(content + moved, content, content + length);
@@ -183,10 +188,6 @@ export class WireWriter {
       this.reset();
       throw error;
     }
-  }
-
-  #reserve(bytes: number): void {
-    if (this.#position + bytes > this.#chunk.length) this.#grow(bytes);
   }
 
   /** Allocates a new buffer and moves the unfinished message to its start. */

@@ -191,3 +191,20 @@ it("refuses a transaction that returns the stored keys many times", () => {
   expect(read(100)).not.toThrow();
   expect(read(102)).toThrow("a response must have at most 20202 keys");
 });
+
+it("copies a large value once, for the state and its record together", () => {
+  const store = new TestStore();
+  const large = Buffer.alloc(100_000, "v");
+  store.run({ txn: { success: [a, b].map((key) => ({ requestPut: { key, value: large } })) } });
+  const values = store.list().kvs.map((stored) => stored.value);
+  expect(values.map((stored) => large.equals(stored))).toEqual([true, true]);
+  const buffers = new Set([...values, ...store.records].map(({ buffer }) => buffer));
+  expect([...buffers].map(({ byteLength }) => Math.floor(byteLength / 1_000))).toEqual([100, 100]);
+});
+
+it("does not keep a segment in memory for a large value that it restores", () => {
+  const [source, store] = [new TestStore(), new TestStore()];
+  source.run({ put: { key: a, value: Buffer.alloc(100_000, "v") } });
+  for (const record of source.records) store.restore(Buffer.concat([record, record]).subarray(record.length));
+  expect(store.list().kvs.map((stored) => stored.value.buffer.byteLength)).toEqual([100_000]);
+});

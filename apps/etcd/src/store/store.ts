@@ -14,6 +14,7 @@ import { type Lease, type StoreRecord, recordCodec } from "./records.ts";
 import { repairPartial } from "./repair-partial.ts";
 import { type Context, State } from "./state.ts";
 import { Transaction } from "./transaction.ts";
+import { copiedBytesMax } from "./value-arena.ts";
 import { type Version, countBefore, toKeyValue } from "./versions.ts";
 
 /** Fewer changes than this are faster to scan than to look up by key. */
@@ -198,8 +199,10 @@ export class Store implements StateMachine<Result> {
     const { epoch } = this.#state;
     return (fields) => {
       const record = { epoch, ...fields };
-      this.#applyRecord(record);
-      emit(recordCodec.encode(record));
+      const encoded = recordCodec.encode(record);
+      // The state and the record, which waits for the next checkpoint, share one copy of a large value.
+      this.#applyRecord(record.change && encoded.length > copiedBytesMax ? recordCodec.decode(encoded) : record);
+      emit(encoded);
     };
   }
 

@@ -6,6 +6,10 @@ const packedBytesMax = pageBytes / 16;
 /** A page with more released bytes is replaced, which copies at most three bytes for each byte that it frees. */
 const releasedBytesMax = pageBytes / 4;
 
+/** A larger value is not copied if its buffer has at most `spareBytesMax` other bytes. */
+export const copiedBytesMax: number = pageBytes / 2;
+const spareBytesMax = 512;
+
 /** The owner of a value. The arena replaces `value` with an equal one when it moves it. */
 interface Owner {
   value: Uint8Array;
@@ -27,9 +31,10 @@ export class ValueArena {
   readonly #fragmented = new Set<Page>();
   #current: Page | undefined;
 
-  /** Replaces the owner's value with a copy. The original may be a view that keeps a whole segment in memory. */
+  /** Replaces the owner's value with a copy, if the original may be a view that keeps a whole segment in memory. */
   add(owner: Owner): void {
     const { value } = owner;
+    if (value.length > copiedBytesMax && value.buffer.byteLength - value.length <= spareBytesMax) return;
     if (value.length === 0) owner.value = noBytes;
     else if (value.length > packedBytesMax) owner.value = new Uint8Array(value);
     else {

@@ -1,6 +1,6 @@
 import type { Ballot, Message, ProposerId } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { decodeFrame } from "./decode.ts";
 import { encodeFrame } from "./encode.ts";
 
@@ -40,4 +40,15 @@ describe.each(Object.entries(messages))("the value in a received %s message", (_
   it("is copied if a view would keep other values of the frame in memory", () => {
     expect(retainsFrame([message, { ...message, attempt: 2 }])).toBe(false);
   });
+});
+
+it("allocates one buffer for a frame with many large accepts", () => {
+  const body = { kind: "accept", key: "k", ballot, value, next: undefined } as const;
+  const accepts = Array.from({ length: 8 }, (_, attempt): Message => ({ ...request, attempt, body }));
+  const allocate = vi.spyOn(Buffer, "allocUnsafeSlow");
+  onTestFinished(() => allocate.mockRestore());
+  const { length } = encodeFrame(frameWith(accepts));
+  expect(length).toBeGreaterThan(8 * value.length);
+  const sizes = allocate.mock.calls.map(([bytes]) => bytes).filter((bytes) => bytes > value.length);
+  expect(sizes.reduce((sum, bytes) => sum + bytes, 0)).toBeLessThan(1.1 * length);
 });

@@ -114,6 +114,7 @@ function writeMessages(messages: readonly Message[], start: number, processes: P
 }
 
 function beginMessage(message: Message, expectedBytes: number, processes: ProcessTable): void {
+  bodies.reserve(expectedBytes);
   bodies.begin(11, expectedBytes);
   bodies.double(1, checkUint(message.attempt));
   if (message.kind === "answer") bodies.varint(2, processes.position(message.process));

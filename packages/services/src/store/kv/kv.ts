@@ -8,6 +8,9 @@ import { changeKeepingExpiry, changeWithTtl, commandKeepingExpiry, commandWithTt
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { type BaseContext, clusterSupports, keyBytesMax } from "../base/context.ts";
 
+/** A larger value is not copied if it makes up nearly all of its request. */
+const copiedBytesMax = 4_096;
+
 /** The dependencies of reads and writes of keys. */
 export interface KvContext extends BaseContext {
   readonly valueBytesMax: number;
@@ -143,11 +146,13 @@ export function checkText(field: string, text: string, bytesMax: number): void {
   }
 }
 
-/** Validates a value and copies it for storage. Throws VALUE_TOO_LARGE. */
+/** Validates a value and copies it for storage, unless it is large and fills its buffer. Throws VALUE_TOO_LARGE. */
 export function validateAndCopyValue(node: KvContext, value: Uint8Array): Uint8Array {
   checkSize("value", value.length, node.valueBytesMax);
   // Values arrive as views of a received frame. Without a copy, one value would keep the whole frame in memory.
-  return copyShortLived(value);
+  const { buffer, byteOffset, length } = value;
+  const fillsFrame = length > copiedBytesMax && buffer.byteLength - length <= length / 16;
+  return fillsFrame ? new Uint8Array(buffer, byteOffset, length) : copyShortLived(value);
 }
 
 /** Throws VALUE_TOO_LARGE above the limit. */
