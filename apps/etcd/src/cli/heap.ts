@@ -1,5 +1,12 @@
 import { type HeapProfile, ampleMemoryBytes, usableHeapBytes } from "@quorate/node/memory";
 
+/**
+ * With `largeMemoryBytes`, each thread's heap may grow to this size between full collections. Buffers count toward a
+ * limit that follows the heap's, so a small heap would be collected after every few large values.
+ */
+const oldMebibytesMin = 96;
+const largeMemoryBytes = 4 * 2 ** 30;
+
 /** The settings of V8 for a process whose memory is mostly long-lived data. */
 export function gatewayHeapProfile(memoryBytes: number): HeapProfile {
   // By default, the young generations of a member's two threads grow to more than 150 MB.
@@ -14,7 +21,8 @@ export function gatewayHeapProfile(memoryBytes: number): HeapProfile {
     ...(memoryBytes < ampleMemoryBytes ? ["--no-concurrent-array-buffer-sweeping"] : []),
   ];
   // The old generation keeps V8's limit. With a lower one, a large existing namespace might not load.
-  return { semiSpaceMebibytes, collectorFlags };
+  const initialOldMebibytes = memoryBytes >= largeMemoryBytes ? oldMebibytesMin : undefined;
+  return { semiSpaceMebibytes, initialOldMebibytes, collectorFlags };
 }
 
 /** The heap limit for the gateway's data. By default, the young generation is at most 1/16 of the old one. */
