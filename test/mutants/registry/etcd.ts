@@ -411,6 +411,13 @@ export const etcd: readonly Mutant[] = [
     killer: byTest(largeEntryTests, "whose request was lost"),
   },
   {
+    name: "etcd-entry-in-flight-read",
+    rule: "E13",
+    breaks: "a gateway that waits for a busy writer reads the entry that is on its way, which fetches it again",
+    rewrites: [{ file: `${source}/log/replicated-log.ts`, from: "isBusy && !sequencer.isWriter", to: "false" }],
+    killer: byTest(largeEntryTests, "without reading the entry that a busy writer is sending"),
+  },
+  {
     name: "etcd-returning-writer-trusts-its-ring",
     rule: "E1",
     breaks: "a gateway that becomes the writer again needs three rounds per entry",

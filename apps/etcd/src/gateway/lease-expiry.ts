@@ -120,7 +120,7 @@ export class LeaseExpiry {
       // No lease has this id.
       await replica.write({ leaseRenew: { id: 0n } });
       this.#hasWriteFailed = false;
-    } else if (performance.now() - replica.status.contactAt > expiryIntervalMs) await replica.sync();
+    } else if (performance.now() - replica.status.contactAt > expiryIntervalMs) await replica.confirmContact();
   }
 
   #advance(): void {

@@ -66,6 +66,12 @@ export class Replica {
     this.requireComplete();
   }
 
+  /** Waits until a quorum has responded. The store may still lack committed writes. */
+  async confirmContact(): Promise<void> {
+    await this.#log.confirmContact().catch(throwEtcdError);
+    this.requireComplete();
+  }
+
   /** Throws if the store has only a part of a migration. */
   requireComplete(): void {
     const { migration } = this.store;

@@ -80,7 +80,7 @@ export interface LogStatus {
   /** The URL of the gateway that wrote the last entry, if it is known and has not stopped responding. */
   readonly writerUrl: string | undefined;
   readonly isWriter: boolean;
-  /** The `performance.now()` at which the log was last read or written. This happens several times a second. */
+  /** The `performance.now()` at which a register or entry was last read or written. This happens several times a second. */
   readonly contactAt: number;
   readonly queuedCommands: number;
   /** The calls of `submit` that have been rejected. */

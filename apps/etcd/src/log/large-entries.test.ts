@@ -49,6 +49,22 @@ it("a small write waits for a writer that is sending a large entry", async () =>
   expect([await large, b.status.writerChanges]).toEqual([1, 0]);
 });
 
+it("a gateway confirms its quorum without reading the entry that a busy writer is sending", async () => {
+  const reads = new Set<string>();
+  slowDownChunks(600, (call, run) => (call.startsWith("b get") && reads.add(call), run()));
+  const large = submit(a, 2_000_000);
+  await vi.advanceTimersByTimeAsync(300);
+  reads.clear();
+  const startedAt = timers.now();
+  await vi.advanceTimersByTimeAsync(1_500);
+  expect(b.status.contactAt).toBeGreaterThan(startedAt);
+  await settle(b.confirmContact());
+  expect([...reads]).toEqual(["b get log/turn"]);
+  logs.intercept = (call, run) => (call.startsWith("b get") ? Promise.reject(clientError("NO_QUORUM")) : run());
+  await expect(settle(b.confirmContact())).rejects.toMatchObject({ reason: "storage" });
+  await settle(large);
+});
+
 it("a gateway waits while its large batch is on its way to the writer", async () => {
   let requests = 0;
   const sending = submit(b, 400_000);
