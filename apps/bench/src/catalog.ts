@@ -24,7 +24,7 @@ import { applicationSuites, gatewaySuite } from "./workloads/applications.ts";
 import { membersSuite, scaleSuite, witnessSuite } from "./workloads/cluster-variants.ts";
 import { coordinationSuites } from "./workloads/coordination.ts";
 import { operationSuites } from "./workloads/operations.ts";
-import { stockLargeSuite, stockSuite } from "./workloads/stock.ts";
+import { exampleSuite, stockLargeSuite, stockSuite } from "./workloads/stock.ts";
 
 /** The cells that each mode runs without `--only`. */
 export const defaultPatterns: Readonly<Record<Mode, readonly string[]>> = {
@@ -63,6 +63,7 @@ export function listSuites({
     ...(hasGateway ? [gatewaySuite] : []),
     stockSuite,
     stockLargeSuite,
+    exampleSuite,
     memorySuite,
     burstSuite,
     bulkSuite(10_000),

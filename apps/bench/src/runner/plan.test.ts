@@ -13,7 +13,8 @@ function planFor(line: string, tools: Tools = { etcd: "3.5", go: "1.19" }): Plan
 const idsOf = ({ suites }: Plan): string[] => suites.flatMap(({ cells }) => cells.map(({ id }) => id));
 
 it("every cell has a unique ID, and every goal names existing cells and variants", () => {
-  const plans = [planFor("--full"), planFor("--compare gateway --only gateway/*")];
+  const tools = { etcd: "3.5", go: "1.19", exampleGo: "1.25" };
+  const plans = [planFor("--full", tools), planFor("--compare gateway --only gateway/*")];
   const ids = plans.flatMap(idsOf);
   expect(ids).toEqual([...new Set(ids)]);
   for (const { cell, variant } of goals.flatMap((goal) => [goal, { ...goal, ...goal.over }])) {
