@@ -37,7 +37,7 @@ export function buildPlan(given: Arguments, tools: Tools): Plan {
   if (available.length === 0) throw new UsageError(`--compare: ${systems.join(" and ")} have no cell in common`);
   const isSelected = ({ id }: Cell): boolean => {
     if (only.length > 0) return only.some((pattern) => matchesPattern(pattern, id));
-    if (tools.go === undefined && /^(stock|burst|overload\/go)\//.test(id)) return false;
+    if (tools.go === undefined && /^(stock|large|burst|overload\/go)\//.test(id)) return false;
     if (tools.exampleGo === undefined && id.startsWith("example/")) return false;
     return defaultPatterns[mode].some((pattern) => matchesPattern(pattern, id));
   };
