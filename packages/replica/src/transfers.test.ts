@@ -256,3 +256,25 @@ it("large puts that queue on a narrow link succeed, and are sent once (R54)", as
   const bytes = await load(a, 60, 100_000);
   expect(links.sentBytes).toBeLessThan(2.05 * bytes);
 });
+
+describe("a write of 1 MB (R87)", () => {
+  const write = () => ({ kind: "write", payload: new Uint8Array(1e6), output: undefined }) as const;
+
+  it("reaches each voter once over a slow link", async () => {
+    const [a] = await start("a", "b", "c");
+    Object.assign(links, { bytesPerMs: 250, roundTripMs: 20, sentBytes: 0 });
+    const startedAtMs = cluster.now();
+    await a.replica.change("k", write, startedAtMs + 60_000);
+    expect(cluster.now() - startedAtMs).toBeLessThan(4_500);
+    expect(links.sentBytes).toBeLessThan(2.1e6);
+  });
+
+  it("is sent again within the default timeout if it was lost", async () => {
+    const [a] = await start("a", "b", "c");
+    const startedAtMs = cluster.now();
+    cluster.network.filter(() => (cluster.now() < startedAtMs + 500 && links.sentBytes > 0 ? "drop" : "deliver"));
+    links.sentBytes = 0;
+    await a.replica.change("k", write, startedAtMs + 5_000);
+    expect(links.sentBytes).toBeGreaterThan(3.9e6);
+  });
+});

@@ -26,7 +26,7 @@ export interface TransportLimits {
   readonly backoffMaxMs: number;
   /** The idle time after which a connection is pinged. */
   readonly keepaliveMs: number;
-  /** How long to wait for the reply to a ping before the connection is considered dead. */
+  /** How long to wait for the reply to a ping before the connection is considered dead. The sender of frames waits four times as long. */
   readonly keepaliveTimeoutMs: number;
   /** How long `close` waits for streams to end gracefully. */
   readonly closeMs: number;
@@ -110,6 +110,8 @@ export function channelOptions(limits: TransportLimits): ChannelOptions {
   return {
     ...connectionOptions(limits),
     "grpc.keepalive_permit_without_calls": 1,
+    // On a slow link the ping waits behind a large frame (R87). A link notices unanswered requests much sooner.
+    "grpc.keepalive_timeout_ms": 4 * limits.keepaliveTimeoutMs,
     // Each stream has its own connection, which closes with it, so a stalled connection is never reused.
     "grpc.use_local_subchannel_pool": 1,
     // A retry buffer would hold frames outside the send queue's limit.

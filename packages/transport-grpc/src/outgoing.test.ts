@@ -8,7 +8,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-function createDetector() {
+function createDetector(countReceived = () => 0) {
   let noticed = 0;
   let pausedMs = 0;
   const clock = {
@@ -19,7 +19,7 @@ function createDetector() {
     },
     defer: (task: () => void) => setImmediate(task),
   };
-  const stallDetector = new StallDetector(clock, () => noticed++);
+  const stallDetector = new StallDetector(clock, () => noticed++, countReceived);
   /** Simulates a process pause: the clock advances, but no timers fire. */
   const pause = (ms: number): void => {
     pausedMs += ms;
@@ -49,6 +49,16 @@ describe("StallDetector", () => {
     vi.advanceTimersByTime(500);
     expect(noticed()).toBe(0);
     vi.advanceTimersByTime(500);
+    expect(noticed()).toBe(1);
+  });
+
+  it("R87: reports nothing while bytes arrive, and a stall once they stop", () => {
+    let receivedBytes = 0;
+    const { stallDetector, noticed } = createDetector(() => receivedBytes);
+    stallDetector.recordRequest(100);
+    for (; receivedBytes < 40; receivedBytes++) vi.advanceTimersByTime(200);
+    expect(noticed()).toBe(0);
+    vi.advanceTimersByTime(3_000);
     expect(noticed()).toBe(1);
   });
 

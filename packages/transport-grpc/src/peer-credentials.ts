@@ -32,6 +32,12 @@ export class PeerCredentials extends ChannelCredentials {
     return this.#sockets.size > 0;
   }
 
+  get receivedBytes(): number {
+    let bytes = 0;
+    for (const socket of this.#sockets) bytes += socket.bytesRead;
+    return bytes;
+  }
+
   /** Destroys the channel's sockets, including those that are still connecting. */
   breakConnections(): void {
     this.#isBroken = true;

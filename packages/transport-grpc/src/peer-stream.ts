@@ -81,6 +81,11 @@ export class PeerStream implements FrameSink {
     return this.#credentials.hasConnected;
   }
 
+  /** All that has arrived on the connection, including pings and incomplete frames. */
+  get receivedBytes(): number {
+    return this.#credentials.receivedBytes;
+  }
+
   write(frame: Buffer, done: () => void): unknown {
     return this.#stream.write(frame, done);
   }

@@ -2,6 +2,8 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/client/src/connection";
 const tests = `${folder}/slow-link.test.ts`;
+const phase = "packages/replica/src/peers/phase.ts";
+const transferTests = "packages/replica/src/transfers.test.ts";
 
 /** Mutants that take a slow link for a dead one, or the reverse. */
 export const slowLinks: readonly Mutant[] = [
@@ -32,5 +34,32 @@ export const slowLinks: readonly Mutant[] = [
     breaks: "a node closes a connection whose ping waits behind a large response",
     rewrites: [{ file: "apps/node/src/grpc/keepalive.ts", from: "bytesWritten - deliveredBytes", to: "0" }],
     killer: byTest("apps/node/src/grpc/keepalive.test.ts", "data ahead of the ping"),
+  },
+  {
+    name: "arriving-value-is-sent-again",
+    rule: "R87",
+    breaks: "a phase times out while its large value is on a slow link",
+    rewrites: [{ file: phase, from: ".length <= unasked", to: ".length < 0" }],
+    killer: byTest(transferTests, "once over a slow link"),
+  },
+  {
+    name: "lost-value-is-awaited",
+    rule: "R87",
+    breaks: "a phase waits for a large value although a store has answered a later request",
+    rewrites: [{ file: phase, from: ".length <= unasked", to: ".length >= 0" }],
+    killer: byTest(transferTests, "if it was lost"),
+  },
+  {
+    name: "transferring-peer-stream-is-replaced",
+    rule: "R87",
+    breaks: "a stream to a peer is replaced while a large frame is on its way",
+    rewrites: [
+      {
+        file: "packages/transport-grpc/src/outgoing.ts",
+        from: "this.#countReceived() === this.#receivedBytes",
+        to: "true",
+      },
+    ],
+    killer: byTest("packages/transport-grpc/src/outgoing.test.ts", "while bytes arrive"),
   },
 ];
