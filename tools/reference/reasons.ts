@@ -14,7 +14,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
     "The node cannot serve the call: for example, it is starting, its disk hangs, or it has not loaded the deployed code. The client tries another",
   DRAINING: "The node is stopping. The client tries another",
   OVERLOADED:
-    "Retry after the metadata `retryAfterMs`, or with less concurrency: see [Overload](limits.md#overload). At a [memory limit](limits.md#memory-of-watches-and-waiting-calls), close watches, release locks or leases, or add memory",
+    "Retry after the metadata `retryAfterMs`, or with less concurrency: see [Overload](limits.md#overload). At a [memory limit](../operations/sizing.md#memory-of-watches-and-waiting-calls), close watches, release locks or leases, or add memory",
   NOSPACE: "A majority of the disks is full. Delete keys or free space",
   KEY_EXISTS: "The key was expected to be absent",
   INSTANCE_DELETED: "The awaited instance was deleted without a final result, or its final state does not match",
