@@ -25,7 +25,7 @@ const ignore = (): void => {};
 export async function startCluster(clock: Clock): Promise<Connection> {
   const transportOf = createNetwork(clock);
   const nodes = await Promise.all(names.map((name, seed) => startNode(name, seed, clock, transportOf(name))));
-  const first = nodes[0]!;
+  const first = nodes.at(0)!;
   const target = names.map((node) => ({ node, address: node }));
   await first.replica().form();
   await first.replica().reconfigure({ target, replace: [], expectedEpoch: undefined, dryRun: false }, ignore, 30_000);

@@ -17,7 +17,7 @@ it("operations allocate the bytes, create the promises and make the calls that f
   const measured = JSON.parse(stdout) as Readonly<Record<string, Counts>>;
   const differences = Object.entries(figures).flatMap(([name, recorded]) =>
     (["bytes", "promises", "calls"] as const).flatMap((unit) => {
-      const [count, figure] = [measured[name]![unit], recorded[unit]];
+      const [count, figure] = [measured.at(name)![unit], recorded[unit]];
       const change = `${name}: ${count} ${unit} instead of ${figure}`;
       if (count > figure * (1 + riseMax)) return [`${change}; find the cause with node test/counts/main.ts --top 30`];
       return count < figure * (1 - fallMax) ? [`${change}; record the gain in test/counts/figures.ts`] : [];

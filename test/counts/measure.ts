@@ -47,24 +47,27 @@ export async function printCounts({ top, only, isJson }: Options): Promise<void>
   await runAllUnder((work) => work());
   // V8 now and then allocates about 150 kB for itself, so the lesser of two counts is taken.
   const [first, second] = [await runAllUnder(countBytes), await runAllUnder(countBytes)];
-  const bytes = first.map((count, index) => Math.min(count, second[index]!));
+  const bytes = first.map((count, index) => Math.min(count, second.at(index)!));
   const calls = await runAllUnder(countCalls);
   const samples = top > 0 ? await runAllUnder(sampleBytes) : [];
   const promises = await runAllUnder(countPromises);
   const rows = Object.entries(workloads).map(([name, workload], index): [string, Counts] => {
     const operations = runs * workload.operations;
     if (top > 0 && name.includes(only)) {
-      printSites(`Calls per ${name}`, calls[index]!, operations, top);
-      printSites(`Bytes per ${name}`, samples[index]!, operations, top);
+      printSites(`Calls per ${name}`, calls.at(index)!, operations, top);
+      printSites(`Bytes per ${name}`, samples.at(index)!, operations, top);
     }
     const perOperation = (total: number, step: number): number =>
       Number((Math.round(total / operations / step) * step).toFixed(1));
-    const callsTotal = calls[index]!.values().reduce((sum, count) => sum + count, 0);
+    const callsTotal = calls
+      .at(index)!
+      .values()
+      .reduce((sum, count) => sum + count, 0);
     return [
       name,
       {
-        bytes: perOperation(bytes[index]!, 10),
-        promises: perOperation(promises[index]!, 0.1),
+        bytes: perOperation(bytes.at(index)!, 10),
+        promises: perOperation(promises.at(index)!, 0.1),
         calls: perOperation(callsTotal, 1),
       },
     ];

@@ -58,7 +58,7 @@ function unary(kind: Kind, callers: number, ownKeys: readonly string[]): Workloa
         const startCalls = (): void => {
           if (started === requests.length) return resolve(responses);
           for (; running < callers; running++)
-            connection.call(method.path, timeoutMs, events).write(requests[started++]!);
+            connection.call(method.path, timeoutMs, events).write(requests.at(started++)!);
         };
         startCalls();
       }),
@@ -84,7 +84,7 @@ function batched(kind: Kind): Workload {
       new Promise((resolve, reject) => {
         const responses: Buffer[] = [];
         let sent = 0;
-        const sendNext = (): void => void (sent < messages.length ? call.write(messages[sent++]!) : call.end());
+        const sendNext = (): void => void (sent < messages.length ? call.write(messages.at(sent++)!) : call.end());
         const call = connection.call(path, undefined, {
           message(bytes) {
             responses.push(bytes);

@@ -30,7 +30,7 @@ it("a merge shows each key's highest ballot, its holders and its value, as far a
   const property = fc.property(fc.array(store, { minLength: 1, maxLength: 4 }), (stores) => {
     const covered = Math.min(...stores.map(({ count }) => count));
     const expected = keys.slice(0, covered).flatMap((key, at) => {
-      const versions = stores.map(({ counters, shows }, index) => ({ counter: counters[at], shows, index }));
+      const versions = stores.map(({ counters, shows }, index) => ({ counter: counters[at] ?? 0, shows, index }));
       const highest = Math.max(...versions.map(({ counter }) => counter));
       const holders = versions.filter(({ counter }) => counter === highest);
       const sized = versions.filter(({ counter, shows }) => counter > 0 && shows !== "ballots");

@@ -87,7 +87,9 @@ export const rounds: readonly Mutant[] = [
     name: "page-shares-a-deadline",
     rule: "R8",
     breaks: "a read that joins a page waits beyond its deadline",
-    rewrites: [{ file: phase, from: "this.dueMs = Math.min(this.dueMs, this.startedAtMs", to: "void (this.startedAtMs" }],
+    rewrites: [
+      { file: phase, from: "this.dueMs = Math.min(this.dueMs, this.startedAtMs", to: "void (this.startedAtMs" },
+    ],
     killer: byTest(pageTests, "until their own deadlines"),
   },
   {
