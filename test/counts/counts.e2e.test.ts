@@ -14,10 +14,10 @@ it("operations allocate the bytes, create the promises and make the calls that f
     { timeoutMs: 4 * hangMs },
   );
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-  const measured = JSON.parse(stdout) as Readonly<Record<string, Counts>>;
+  const measured = new Map(Object.entries(JSON.parse(stdout) as Record<string, Counts>));
   const differences = Object.entries(figures).flatMap(([name, recorded]) =>
     (["bytes", "promises", "calls"] as const).flatMap((unit) => {
-      const [count, figure] = [measured.at(name)![unit], recorded[unit]];
+      const [count, figure] = [measured.get(name)![unit], recorded[unit]];
       const change = `${name}: ${count} ${unit} instead of ${figure}`;
       if (count > figure * (1 + riseMax)) return [`${change}; find the cause with node test/counts/main.ts --top 30`];
       return count < figure * (1 - fallMax) ? [`${change}; record the gain in test/counts/figures.ts`] : [];

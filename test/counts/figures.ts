@@ -5,10 +5,10 @@ export type Counts = Readonly<Record<"bytes" | "promises" | "calls", number>>;
 
 /** After a change that lowers a count, paste the rows that `node test/counts/main.ts` prints. */
 export const figures: Readonly<Record<WorkloadName, Counts>> = {
-  "batched put": { bytes: 28010, promises: 4.6, calls: 1275 },
+  "batched put": { bytes: 27940, promises: 4.6, calls: 1252 },
   "batched get": { bytes: 13420, promises: 5.1, calls: 482 },
-  "unary put": { bytes: 34750, promises: 7.4, calls: 1312 },
-  "unary get": { bytes: 20220, promises: 8, calls: 516 },
-  "lone put": { bytes: 109050, promises: 31.1, calls: 2504 },
-  "lone get": { bytes: 47630, promises: 8.1, calls: 962 },
+  "unary put": { bytes: 34040, promises: 7.4, calls: 1289 },
+  "unary get": { bytes: 20190, promises: 8, calls: 516 },
+  "lone put": { bytes: 108970, promises: 31.1, calls: 2485 },
+  "lone get": { bytes: 47510, promises: 8.1, calls: 964 },
 };

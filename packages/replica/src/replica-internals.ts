@@ -43,14 +43,8 @@ export function createInternals({ core, checkServing, change }: InternalsOptions
     probeDisk: (ageMsMax) => core().host.probeDisk(ageMsMax),
     sizeAtHand: (key) => core().host.cachedValueSize(key),
     sizeAtMost: () => core().host.largestValueBytes,
-    usesConditionalAccept(keys) {
-      const { conditionalAccepts, placement } = core();
-      return (
-        configuration() !== undefined &&
-        conditionalAccepts.areWorthwhile() &&
-        !keys.some((key) => placement.isContended(key))
-      );
-    },
+    usesConditionalAccept: (keys) =>
+      configuration() !== undefined && core().proposer.sources.prefersConditionalAccept(keys),
     dominantOwner: () => core().proposer.dominantOwner,
   };
 }

@@ -115,11 +115,7 @@ export function respondToBatch(batch: readonly QueueEntry[], votes: readonly (Vo
   for (const entry of batch) {
     const result = votes[index++];
     if (entry.kind === "local" || result === undefined) continue;
-    if (typeof result === "function") result(responderOf(entry));
+    if (typeof result === "function") result((body) => entry.respond(body, entry.attempt));
     else entry.respond(result, entry.attempt);
   }
-}
-
-export function responderOf({ respond, attempt }: QueuedPeerRequest): (body: ResponseBody) => void {
-  return (body) => respond(body, attempt);
 }

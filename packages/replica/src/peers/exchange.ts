@@ -31,7 +31,7 @@ export interface RequestPage<Body = FencedBody> {
   isExtensible(): boolean;
   add(body: Body): void;
   /** Ignores all further replies. */
-  cancel(): void;
+  readonly end: () => void;
 }
 
 type PageBody = FencedBody | ConditionalAcceptBody | ControlBody;
@@ -111,7 +111,7 @@ export class Exchange {
   request(members: readonly Member[], context: Context, body: PageBody, onResponse: OnResponse): () => void {
     const page = this.openPage(members, context, onResponse);
     page.add(body);
-    return () => page.cancel();
+    return page.end;
   }
 
   /** Opens a page, to which the first request must be added at once. */
@@ -133,7 +133,7 @@ export class Exchange {
         if (asksSelf && body.kind !== "acceptIf")
           this.#options.sendToSelf(this.#headerTo(self, context), body, this.#receiveFromSelf, attempt);
       },
-      cancel: () => this.#pending.close(attempts),
+      end: () => this.#pending.close(attempts),
     };
   }
 

@@ -67,12 +67,8 @@ export class HedgedDelivery implements RequestPage {
   /** Ignores all further replies. */
   end(): void {
     this.#state = "ended";
-    this.#first.cancel();
-    for (const page of this.#others) page.cancel();
+    this.#first.end();
+    for (const page of this.#others) page.end();
     this.#options.onEnd();
-  }
-
-  cancel(): void {
-    this.end();
   }
 }

@@ -88,8 +88,8 @@ const refusedKeysMax = 1_024;
 const joinMs = 1;
 
 /** Sends the requests of a phase. `isWon` tells how the last of them has ended. */
-interface Delivery extends Omit<RequestPage, "cancel"> {
-  cancel(isWon: boolean): void;
+interface Delivery extends Omit<RequestPage, "end"> {
+  end(isWon: boolean): void;
 }
 
 /** A phase that further requests may join. */
@@ -334,7 +334,7 @@ export class Phases {
     const answers = delays?.isDetailed === true ? new MultiMap<number, TimedAnswer>() : undefined;
     const onEnd = (poll: Poll<Reply, Verdict>, verdict: InTime<Verdict>, tookMs: number): void => {
       if (phase.isOver) {
-        delivery.cancel(verdict.kind === "won");
+        delivery.end(verdict.kind === "won");
         this.#open.delete(phase);
         if (this.#latest === begun) this.#latest = undefined;
       }
@@ -409,7 +409,7 @@ export class Phases {
         const options = { self, peers, exchange, quorumContext, onResponse };
         delivery = new ConditionalDelivery(options, { kind: "acceptIf", accept, conditions });
       },
-      cancel: (isWon) => {
+      end: (isWon) => {
         if (delivery !== undefined && isWon && markedKeys.length > 0)
           this.#listenForRefusal(quorumContext, delivery, markedKeys);
         else delivery?.cancel();

@@ -30,7 +30,7 @@ function createPhases(request: Exchange["request"]) {
         cancel = request(members, context, body, (from, reply) => onResponse(from, reply, 0));
         if (isCancelled) cancel();
       },
-      cancel: () => {
+      end: () => {
         isCancelled = true;
         cancel();
       },

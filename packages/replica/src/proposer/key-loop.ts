@@ -134,12 +134,7 @@ export class KeyLoop {
   #endRound(queue: ActiveKey, end: RoundEnd): void {
     const { oldest } = queue;
     queue.oldest = undefined;
-    // A round can fail in the middle of the adoption of a configuration, which must be complete before the retry.
-    if (isFailure(end))
-      return this.#continueAfter(
-        queue,
-        Promise.resolve().then(() => this.#prepareRetry(queue, end)),
-      );
+    if (isFailure(end)) return this.#continueAfter(queue, this.#prepareRetry(queue, end));
     // A round that has waited for a slow change is restarted, and still needs its ticket.
     if (oldest?.settled !== false || queue.contention?.ticket === undefined) this.forgetFailures(queue);
     this.#continue(queue);
@@ -147,6 +142,8 @@ export class KeyLoop {
 
   async #prepareRetry(queue: ActiveKey, end: RoundFailure): Promise<void> {
     const { forwarding, received, tickets, onLostBallot } = this.#options;
+    // A round can fail in the middle of the adoption of a configuration, which must be complete before the retry.
+    await Promise.resolve();
     const [{ key }, contention] = [queue, contentionOf(queue)];
     contention.recordFailure();
     // The first recovery starts immediately. If another is needed, it probably competes with another node's.

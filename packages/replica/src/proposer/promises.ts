@@ -69,7 +69,7 @@ export class Promises {
     if (recoveries.length > 0) await Promise.all(recoveries);
     const missing = keys.filter((_, at) => known[at] === undefined);
     if (missing.length === 0) return known as KeyPromise[];
-    const isConditional = request.mayBeConditional() && this.prefersConditionalAccept(quorum, keys);
+    const isConditional = request.mayBeConditional() && this.prefersConditionalAccept(keys, quorum);
     let obtained = isConditional ? await this.#promiseLocally(quorum, missing) : undefined;
     if (obtained === undefined) {
       // Skip ahead after conflicts. A busy competitor keeps generating ballots while this node backs off, and would
@@ -115,7 +115,7 @@ export class Promises {
   }
 
   /** A refused accept leaves its operations in doubt, and so costs far more than a refused prepare (R50, M7). */
-  prefersConditionalAccept(quorum: QuorumContext, keys: readonly string[]): boolean {
+  prefersConditionalAccept(keys: readonly string[], quorum?: QuorumContext): boolean {
     const { conditionalAccepts, isContended } = this.#options;
     return conditionalAccepts.areWorthwhile(quorum) && !keys.some(isContended);
   }

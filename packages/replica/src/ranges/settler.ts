@@ -48,7 +48,7 @@ export class Settler {
   }
 
   /** Resolves when a read or a round may begin. `knownBytes` is the size of some store's version. */
-  async admit(knownBytes?: number): Promise<EndSettling> {
+  async admit(knownBytes?: number, deadline?: number): Promise<EndSettling> {
     const { windows, limits, peers, currentConfiguration } = this.#options;
     while (this.#first !== undefined && knownBytes === undefined) await this.#first;
     const first = (this.#lastBytes ?? knownBytes) === undefined ? Promise.withResolvers<void>() : undefined;
@@ -57,7 +57,7 @@ export class Settler {
     const windowBytes = windows.bytesOf(storesIn(members));
     const leastBytes = windowBytes * (first === undefined ? 1 / unsizedReadsMax(limits, keysMax) : unknownShare);
     const likelyBytes = Math.max(this.#lastBytes ?? 0, knownBytes ?? 0, leastBytes);
-    const end = await windows.admit(storesIn(members), likelyBytes, this.#priority);
+    const end = await windows.admit(storesIn(members), likelyBytes, this.#priority, deadline);
     return (bytes) => {
       this.#lastBytes = bytes ?? this.#lastBytes;
       if (this.#first === first?.promise) this.#first = undefined;

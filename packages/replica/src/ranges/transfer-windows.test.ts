@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { StoreId } from "@quorate/synod";
+import { ManualClock } from "../test-support/manual-clock.test-support.ts";
 import { type Priority, TransferWindows } from "./transfer-windows.ts";
 
 const [kibibyte, mebibyte] = [1024, 1024 ** 2];
 
 function createWindow(waitingBytesMax?: number) {
   let nowMs = 0;
-  const windows = new TransferWindows({ now: () => nowMs }, { roundMs: 1_000, waitingBytesMax });
+  const windows = new TransferWindows({ now: () => nowMs, after: () => () => {} }, { roundMs: 1_000, waitingBytesMax });
   const stores = ["b" as StoreId];
   const window = {
     get bytes() {
@@ -84,7 +85,7 @@ describe("a transfer window (R54)", () => {
 describe("the windows of a node (R54)", () => {
   /** Each transfer fills the windows of its stores, whose names are letters. */
   function createWindows() {
-    const windows = new TransferWindows({ now: () => 0 }, { roundMs: 1_000 });
+    const windows = new TransferWindows(new ManualClock(), { roundMs: 1_000 });
     const running = new Map<string, () => void>();
     const settled = async () => (await Promise.resolve(), [...running.keys()]);
     const admit = (name: string, stores: string, priority?: Priority) => {
@@ -113,4 +114,13 @@ describe("the windows of a node (R54)", () => {
     expect(await admit("next list", "b", "client")).toEqual(["copy", "list"]);
     expect(await end("copy")).toEqual(["list", "next copy"]);
   });
+});
+
+it("a transfer waits for a full window no longer than its caller's deadline", async () => {
+  const [clock, stores] = [new ManualClock(), ["b" as StoreId]];
+  const windows = new TransferWindows(clock, { roundMs: 1_000 });
+  windows.begin(stores, mebibyte, "client");
+  const startedAtMs = clock.now();
+  await clock.run(windows.admit(stores, kibibyte, "client", startedAtMs + 500));
+  expect(clock.now() - startedAtMs).toBe(500);
 });

@@ -50,12 +50,12 @@ interface Waiter {
  * transfer counts in the window of every store that it may reach. A value that exceeds a window travels alone.
  */
 export class TransferWindows {
-  readonly #clock: Pick<Clock, "now">;
+  readonly #clock: Pick<Clock, "now" | "after">;
   readonly #limits: WindowLimits;
   readonly #windows = new BoundedMap<StoreId, Window>(peersMax);
   readonly #waiting = { client: new Set<Waiter>(), background: new Set<Waiter>() };
 
-  constructor(clock: Pick<Clock, "now">, limits: WindowLimits) {
+  constructor(clock: Pick<Clock, "now" | "after">, limits: WindowLimits) {
     this.#clock = clock;
     this.#limits = limits;
   }
@@ -93,10 +93,22 @@ export class TransferWindows {
     };
   }
 
-  /** Begins a transfer when its windows have room, in the order of the calls. */
-  admit(stores: readonly StoreId[], bytes: number, priority: Priority = "background"): Promise<EndTransfer> {
+  /** Begins a transfer when its windows have room, in the order of the calls, or at the deadline of its caller. */
+  admit(
+    stores: readonly StoreId[],
+    bytes: number,
+    priority: Priority = "background",
+    deadline?: number,
+  ): Promise<EndTransfer> {
     return new Promise((resolve) => {
-      this.#waiting[priority].add({ stores, start: () => resolve(this.begin(stores, bytes, priority)) });
+      const start = (): void => {
+        cancel?.();
+        if (this.#waiting[priority].delete(waiter)) resolve(this.begin(stores, bytes, priority));
+      };
+      const waiter = { stores, start };
+      const cancel =
+        deadline === undefined ? undefined : this.#clock.after(Math.max(0, deadline - this.#clock.now()), start);
+      this.#waiting[priority].add(waiter);
       this.#startWaiting();
     });
   }
@@ -110,7 +122,7 @@ export class TransferWindows {
         return !awaited.has(store) && (usedOf(window) < window.congestion.size || window.inFlight[priority] === 0);
       };
       for (const waiter of this.#waiting[priority]) {
-        if (waiter.stores.every(hasRoom) && this.#waiting[priority].delete(waiter)) waiter.start();
+        if (waiter.stores.every(hasRoom)) waiter.start();
         else for (const store of waiter.stores) awaited.add(store);
       }
     }

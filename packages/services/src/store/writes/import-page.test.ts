@@ -32,6 +32,14 @@ it("writes each key on its own, with its TTL and not with the lease, which it re
   expect(await Promise.all(entries.map(({ key }) => readText(node, key)))).toEqual(["imported", "v", "imported"]);
 });
 
+it("reads the lease once for all writes of one key", async () => {
+  const node = (await startStoreCluster(["n1"])).node("n1");
+  const lease = await grant(node);
+  const reads = vi.spyOn(node.replica(), "read");
+  await send(node, lease, { entries: Array.from({ length: 30 }, () => ({ key: "a", value: Buffer.alloc(1) })) });
+  expect(reads).toHaveBeenCalledOnce();
+});
+
 it("writes nothing if one entry is invalid", async () => {
   const node = (await startStoreCluster(["n1"])).node("n1");
   const lease = await grant(node);
