@@ -214,6 +214,19 @@ export const failover: readonly Mutant[] = [
     killer: byTest(nonVoters, "fail on a voter once it learns that it is suspended"),
   },
   {
+    name: "snapshot-on-removed-node",
+    rule: "R21",
+    breaks: "a snapshot is retried on a node that was removed, whose store no longer sees deletions",
+    rewrites: [
+      {
+        file: "packages/replica/src/list/snapshot-reads.ts",
+        from: '    if (currentConfiguration.role !== "voter") return false;\n',
+        to: "",
+      },
+    ],
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "on a node that was removed"),
+  },
+  {
     name: "snapshot-includes-witness",
     rule: "R25",
     breaks: "a backup asks the witness to take a snapshot",

@@ -1,7 +1,7 @@
 import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const file = "packages/replica/src/list/pass.ts";
-const together = "packages/replica/src/list-snapshots/read-together.ts";
+const snapshots = "packages/replica/src/list/snapshot-reads.ts";
 
 /** Mutants of key listings and atomic reads of named keys. */
 export const listing: readonly Mutant[] = [
@@ -90,17 +90,46 @@ export const listing: readonly Mutant[] = [
     ),
   },
   {
-    name: "atomic-read-fills-disk",
+    name: "snapshot-of-one-pass",
     rule: "R21",
-    breaks: "an atomic read of absent keys runs a transaction on full disks",
-    rewrites: [{ file: together, from: "await (isSpaceLow()", to: "await (false" }],
-    killer: byTest("packages/replica/src/acceptor/disk-space.test.ts", "read several absent keys atomically"),
+    breaks: "a snapshot uses a single pass, which does not read its keys atomically",
+    rewrites: [{ file: snapshots, from: "first.sum === second?.sum && ", to: "" }],
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "until two consecutive scans agree"),
   },
   {
-    name: "atomic-read-loads-all-values",
+    name: "tombstones-not-compared",
     rule: "R21",
-    breaks: "an atomic read has all values in memory before it finds them too large",
-    rewrites: [{ file: together, from: "deadline, undefined, bytesMax)", to: "deadline)" }],
-    killer: byTest("packages/replica/src/list-snapshots/read-together.test.ts", "before it has read them all"),
+    breaks: "a key that was deleted, created and deleted again between two passes counts as unchanged",
+    rewrites: [
+      {
+        file: snapshots,
+        from: "current?.revision ?? (tombstone && revisionOf(tombstone))",
+        to: 'current?.revision ?? ""',
+      },
+    ],
+    killer: byTest(
+      "packages/replica/src/list/snapshot-reads.test.ts",
+      "retries if a tombstone's revision changed or is unknown",
+    ),
+  },
+  {
+    name: "collected-key-unseen",
+    rule: "R21",
+    breaks: "a key that was created, deleted and collected between two passes goes undetected",
+    rewrites: [{ file: snapshots, from: "deletions.count === since || ", to: "true || " }],
+    killer: byTest(
+      "packages/replica/src/list/snapshot-reads.test.ts",
+      "retries if the local store accepted a tombstone meanwhile, since a key may have been created and collected",
+    ),
+  },
+  {
+    name: "snapshot-across-epochs",
+    rule: "R21",
+    breaks: "the passes of a snapshot may span two epochs, in one of which other members collect keys",
+    rewrites: [{ file: snapshots, from: "context.epoch !== epoch", to: "context.epoch < 0" }],
+    killer: byTest(
+      "packages/replica/src/list/snapshot-reads.test.ts",
+      "retries if the configuration epoch changed between two scans",
+    ),
   },
 ];

@@ -68,16 +68,6 @@ describe("members whose disks are full", () => {
     expect(await cluster.get(cluster.node("n2"), "key")).toBe("again");
   });
 
-  it.each(["low", "none"] as const)("read several absent keys atomically without a write (space: %s)", async (room) => {
-    const { cluster, disks } = await startCluster(1);
-    await cluster.pause(1_000);
-    setFreeSpace(disks, room);
-    const writes = disks.map((disk) => disk.writes);
-    const entries = await cluster.node("n1").replica.readTogether(["z", "key", "a"], 1_000, cluster.now() + 5_000);
-    expect(entries.map(({ key }) => key)).toEqual(["key"]);
-    expect(disks.map((disk) => disk.writes)).toEqual(writes);
-  });
-
   it("fail a write as not applied even if the proposer did not know that they were full", async () => {
     const { cluster, disks } = await startCluster(2);
     const [own, ...others] = disks;

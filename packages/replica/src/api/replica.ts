@@ -386,7 +386,7 @@ export interface Replica {
    */
   snapshot(query: SnapshotQuery, deadline: number): Promise<SnapshotPart>;
   /**
-   * Reads several keys atomically, and omits absent ones. If they are busy, or several are absent, it runs a read-only transaction.
+   * Reads several keys atomically, and omits absent ones. Busy keys are read in a read-only transaction.
    * Rejects with VALUE_TOO_LARGE if several values together exceed `bytesMax`.
    * See {@link TransactOptions} for `shouldYield`.
    */

@@ -81,3 +81,11 @@ export function addToChecksum(sum: number, hash: number): number {
 export function joinChecksums(first: number, second: number): number {
   return addToChecksum(addToChecksum(first, second), modulus - emptySum);
 }
+
+/** A hash of a key and its revision. Unlike the accepted ballot, the revision changes only with the content. */
+export function hashKeyAndRevision(key: string, revision: string): number {
+  const hash = new Hash();
+  hash.text(key);
+  hash.text(revision);
+  return Math.floor(hash.digest / 2);
+}

@@ -1,11 +1,14 @@
 import type { Current } from "../api/change.ts";
 import type { ListQuery, ListedEntry } from "../api/listing.ts";
+import type { Content } from "../encoding/envelope.ts";
 
 /** The state of a key at some moment during a quorum scan. */
 export interface ListedKey {
   readonly key: string;
   /** The key's content, or undefined if it was absent. */
   readonly current: Current | undefined;
+  /** The tombstone of a deleted key, unless the key had to be read individually. */
+  readonly tombstone: Content | undefined;
 }
 
 /** The approximate overhead of an entry, in addition to its key and payload. */

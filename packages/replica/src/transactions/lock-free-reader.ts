@@ -1,7 +1,6 @@
-import { WeightedMap, mapConcurrently, waitForCallback } from "@quorate/primitives";
+import { WeightedMap, waitForCallback } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { Current } from "../api/change.ts";
-import { notAppliedError } from "../api/error.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Contents } from "../api/transaction.ts";
 import { decodeContent, revisionOf, copyCurrent } from "../encoding/envelope.ts";
@@ -51,9 +50,6 @@ const decisionPhases = 6;
 /** The maximum number of keys whose last revision is cached. */
 const revisionsMax = 4_096;
 
-/** The keys that a read with a size limit requests at once, so that it fails before all values are in memory. */
-const limitedReadsMax = 16;
-
 /** Reads several keys atomically without locking them (R23). */
 export class LockFreeReader {
   readonly #options: LockFreeReaderOptions;
@@ -64,12 +60,11 @@ export class LockFreeReader {
     this.#options = options;
   }
 
-  /** Implements `ReplicaInternals.readWithoutLocks`. May reject if several values together exceed `bytesMax`. */
+  /** Reads several keys atomically without locking them. Implements `ReplicaInternals.readWithoutLocks`. */
   async read(
     keys: readonly string[],
     deadline: number,
     isWanted?: (contents: Contents) => boolean,
-    bytesMax?: number,
   ): Promise<Contents | undefined> {
     const groups = new Set(keys.flatMap((key) => this.#options.groupOf(key) ?? []));
     // A group's commit proves that it still held its locks, but only to a reader that arrived before it was sent.
@@ -85,7 +80,7 @@ export class LockFreeReader {
       return undefined;
     const contents =
       draft === undefined
-        ? await this.#readUnlessBusy(keys, deadline, isWanted === undefined, bytesMax)
+        ? await this.#readUnlessBusy(keys, deadline, isWanted === undefined)
         : copyContents(draft, keys);
     return contents !== undefined && isWanted?.(contents) !== false ? contents : undefined;
   }
@@ -99,16 +94,11 @@ export class LockFreeReader {
    * A key on which the stores differ is being written. Its round would wait for a turn (R39), and the second read would
    * find a later write, so that the transaction of a caller that needs the contents would wait for another.
    */
-  async #readUnlessBusy(
-    keys: readonly string[],
-    deadline: number,
-    isNeeded: boolean,
-    bytesMax?: number,
-  ): Promise<Contents | undefined> {
+  async #readUnlessBusy(keys: readonly string[], deadline: number, isNeeded: boolean): Promise<Contents | undefined> {
     let isBusy = false;
     const skipRound = (): boolean => (isBusy = isNeeded && keys.length > 1);
     return await this.#readTwice(keys, async (some) => {
-      const found = await this.#readEach(some, deadline, skipRound, bytesMax);
+      const found = await this.#readEach(some, deadline, skipRound);
       return isBusy ? undefined : found;
     });
   }
@@ -140,21 +130,13 @@ export class LockFreeReader {
     return keys.every((key) => before.get(key)?.revision === after.get(key)?.revision) ? before : undefined;
   }
 
-  async #readEach(
-    keys: readonly string[],
-    deadline: number,
-    skipRound: () => boolean,
-    bytesMax?: number,
-  ): Promise<Contents> {
+  async #readEach(keys: readonly string[], deadline: number, skipRound: () => boolean): Promise<Contents> {
     const read = (key: string) =>
       this.#options.read(key, deadline, {
         readBehindLock: (lock) => this.#readBehindLock(key, lock, deadline),
         skipRound,
       });
-    const checkSize = bytesMax === undefined ? undefined : createSizeCheck(bytesMax);
-    const found = await (checkSize
-      ? mapConcurrently(keys, limitedReadsMax, (key) => read(key).then(checkSize))
-      : Promise.all(keys.map(read)));
+    const found = await Promise.all(keys.map(read));
     return new Map(keys.map((key, index) => [key, found[index]]));
   }
 
@@ -196,17 +178,6 @@ export class LockFreeReader {
     if (this.#revisions.weight >= revisionsMax) this.#revisions.clear();
     if (current !== undefined) this.#revisions.set(key, current.revision);
   }
-}
-
-/** Returns a function that passes values through, and throws once several together exceed `bytesMax`. */
-export function createSizeCheck(bytesMax: number): (current: Current | undefined) => Current | undefined {
-  let [count, bytes] = [0, 0];
-  return (current) => {
-    if (current !== undefined) [count, bytes] = [count + 1, bytes + current.payload.length];
-    if (count <= 1 || bytes <= bytesMax) return current;
-    const detail = `the snapshot exceeds the response limit of ${bytesMax} bytes; request fewer keys`;
-    throw notAppliedError("VALUE_TOO_LARGE", detail, { limit: String(bytesMax) });
-  };
 }
 
 function copyContents(draft: Draft, keys: readonly string[]): Contents {
