@@ -15,7 +15,7 @@ interface Principal {
 }
 
 const advice =
-  "use etcdctl for etcd's keys; if you mean this one, pass --allow-etcd-keys, the option allowEtcdKeys, " +
+  "use etcdctl for etcd's keys; if you mean this one, pass --allow-etcd-keys, allowEtcdKeys to connect(), " +
   `or the header "${etcdKeysKey}: true"`;
 
 /**

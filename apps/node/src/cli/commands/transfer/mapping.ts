@@ -56,7 +56,8 @@ export function mapEntry(entry: SourceEntry, flags: MappingFlags, valueBytesMax:
   const keyBytes = Buffer.byteLength(key);
   if (keyBytes === 0 || keyBytes > keyBytesMax) return excludeByLength(key, keyBytes);
   const reserved = flags.allowEtcdKeys ? undefined : findEtcdKeyProblem(key);
-  if (reserved !== undefined) return skipOrReject(reserved, "pass --allow-etcd-keys if the key is not one of its own");
+  if (reserved !== undefined)
+    return skipOrReject(reserved, "pass --allow-etcd-keys if quorate-etcd did not write this key");
   if (value.length > valueBytesMax) {
     const problem = `the value of key ${quoteKey(key)} must be at most ${valueBytesMax} bytes, got ${value.length}`;
     return skipOrReject(problem, "raise --max-value-bytes (up to 2MiB) on every node");
