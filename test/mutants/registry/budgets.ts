@@ -120,7 +120,7 @@ export const budgets: readonly Mutant[] = [
         to: "operation.needsAllMembers = true",
       },
     ],
-    killer: byTest("test/simulation/gate/replicas.e2e.test.ts", "keep interrupting a repair"),
+    killer: byTest("packages/replica/src/proposer/all-members.test.ts", "once it has made way"),
   },
   {
     name: "probes-not-shared",

@@ -51,7 +51,7 @@ export const collection: readonly Mutant[] = [
     rule: "R14",
     breaks: "a tombstone that some stores lack is removed without an accept",
     rewrites: [{ file: "packages/replica/src/proposer/rewrite.ts", from: "sameBallot(accepted, first) && ", to: "" }],
-    killer: bySimulator(),
+    killer: byTest("packages/replica/src/gc/collector.test.ts", "accept the highest tombstone first"),
   },
   {
     name: "collection-despite-a-record",
@@ -197,7 +197,7 @@ export const collection: readonly Mutant[] = [
         to: "{ ballot, value, next: { ...ballot, counter: ballot.counter + 1 } }, replies",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/replica/src/gc/collector.test.ts", "accept the highest tombstone first"),
   },
   {
     name: "created-without-memory",

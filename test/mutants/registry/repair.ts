@@ -51,7 +51,7 @@ export const repair: readonly Mutant[] = [
     rule: "R54",
     breaks: "the round of a repair never waits long enough for a large promise",
     rewrites: [{ file: "packages/replica/src/peers/phases.ts", from: "timeouts.longestMs", to: "timeouts.roundMs" }],
-    killer: byTest("packages/replica/src/repair/narrow-link.test.ts", "at 8 Mbit/s"),
+    killer: byTest("packages/replica/src/proposer/all-members.test.ts", "longer than a round timeout"),
   },
   {
     name: "late-frame-prolongs-repair",

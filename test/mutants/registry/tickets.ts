@@ -133,6 +133,6 @@ export const tickets: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/proposer/key-promises.ts", from: "!operations.every(", to: "!operations.some(" },
     ],
-    killer: byTest("packages/replica/src/repair/client-quorum.test.ts", "while repair fetches"),
+    killer: byTest("packages/replica/src/proposer/all-members.test.ts", "if a write shares it"),
   },
 ];
