@@ -10,7 +10,7 @@ const roundTripMs = 100;
 function createTraffic(isResponsive = () => true) {
   const clock = { nowMs: 0, now: () => clock.nowMs };
   const peers = { roundTripMsOf: () => roundTripMs, quorumRoundTripMs: () => roundTripMs };
-  const windows = new TransferWindows(clock, { roundMs: 1_000 });
+  const windows = new TransferWindows({ now: () => clock.now(), after: () => () => {} }, { roundMs: 1_000 });
   const traffic = new CopyTraffic(
     { self: memberOf("a").store, clock, peers, windows, roundMs: 1_000, pageBytesMax: 1e6, isResponsive },
     100,

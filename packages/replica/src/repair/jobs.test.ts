@@ -17,7 +17,7 @@ it("R54: a copy from a silent member runs rounds only for the values that the st
   const jobs = new RepairJobs({
     clock: { now: () => 0 },
     limits: { payloadBytesMax: 1 },
-    windows: new TransferWindows({ now: () => 0 }, { roundMs: 1_000 }),
+    windows: new TransferWindows({ now: () => 0, after: () => () => {} }, { roundMs: 1_000 }),
     host: { cachedRegisterOf: () => undefined, loadRegister: async (key: string) => stored.get(key) },
     currentConfiguration: {
       configuration: { kind: "stable", epoch: 1, members: [member] },
