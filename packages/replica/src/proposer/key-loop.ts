@@ -28,7 +28,7 @@ export class KeyLoop {
   readonly #options: KeyLoopOptions;
   readonly #roundOptions: RoundOptions;
   #ready: ActiveKey[] = [];
-  /** The keys whose operations were forwarded in vain, and now need a local round. */
+  /** The keys that need a local round because forwarding failed. */
   #returned: ActiveKey[] = [];
 
   constructor(options: KeyLoopOptions) {
