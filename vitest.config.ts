@@ -1,22 +1,10 @@
-import { type Plugin, type TestProjectConfiguration, defineConfig } from "vitest/config";
+import { type TestProjectConfiguration, defineConfig } from "vitest/config";
 import { hangMs } from "./packages/harness/src/wait.ts";
-import { chosenMutant, isRewritten, rewriteSource } from "./test/mutants/rewriting.ts";
 import { chooseSeed } from "./tools/seed.ts";
 import { findTestFiles, isIsolated, type Tier, tierOf } from "./tools/suite/tiers.ts";
 
 // Workspace packages resolve to their sources, so only tests that use the built program need a build.
 const conditions = ["@quorate/source", "module", "node", "development|production"];
-
-// Mutation testing: QUORATE_MUTANT names a mutant in the registry, whose sources are loaded instead of the real ones.
-const mutant = chosenMutant();
-const mutation: Plugin = {
-  name: "mutation",
-  enforce: "pre",
-  transform: (code, id) => mutant && rewriteSource(mutant, id, code),
-  // A mutated module is not cached, so that no other run can load it.
-  configureVitest: ({ defineCacheKeyGenerator }) =>
-    defineCacheKeyGenerator(({ id }) => (mutant && isRewritten(mutant, id) ? false : undefined)),
-};
 
 // Writing the seed back makes all projects and child processes agree on a random one.
 process.env["SEED"] = String(chooseSeed(process.env["SEED"]));
@@ -36,7 +24,6 @@ function inProcessProjects(tier: Tier): TestProjectConfiguration[] {
 }
 
 export default defineConfig({
-  plugins: mutant === undefined ? [] : [mutation],
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {

@@ -27,15 +27,24 @@ const cache = new SeedCache(folder);
 
 describe("mutation testing", () => {
   const runner = new MutantRunner(cache);
+  afterAll(() => runner[Symbol.asyncDispose]());
 
-  it("throws if the test that should kill a mutant does not pass without it", async () => {
+  it("does not load a mutant in the run that follows it", async () => {
+    const killed = mutantNamed("proposers-not-compared");
+    const unrelated = { ...mutantNamed("etcd-lost-race-ignored"), killer: killed.killer };
+    expect(await runner.kill(killed)).toBeDefined();
+    expect(await runner.kill(unrelated)).toBeUndefined();
+    expect(await runner.kill(killed)).toBeDefined();
+  });
+
+  it("throws if the test that should kill a mutant does not exist", async () => {
     const mutant = mutantNamed("birth-not-kept");
     const killer = {
       by: "scenario",
       file: "packages/replica/src/operations/operation.test.ts",
       test: "no such test",
     } as const;
-    await expect(runner.kill({ ...mutant, killer })).rejects.toThrow("do not pass without it");
+    await expect(runner.kill({ ...mutant, killer })).rejects.toThrow('no test ran that matches "no such test"');
   });
 
   it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kills the mutant %s", async (_, mutant) => {

@@ -1,14 +1,14 @@
 import { fileURLToPath } from "node:url";
-import { type RunResult, run } from "../../tools/run.ts";
+import { run } from "../../tools/run.ts";
 import { type Check, type Finding, processTimeoutMs as deadlineMs, runChecks } from "../simulation/checks.ts";
 import { profiles, seedsOf } from "../simulation/seed-profiles.ts";
 import type { Mutant, SeedKiller, TestKiller } from "./mutant.ts";
-import { mutantVariable } from "./rewriting.ts";
+import { mutants } from "./registry/index.ts";
+import { environmentOf } from "./rewriting.ts";
 import type { SeedCache } from "./seed-cache.ts";
+import { type TestResults, TestServer } from "./test-server.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const preload = new URL("preload.ts", import.meta.url).href;
-const vitest = `${root}node_modules/.bin/vitest`;
 
 /** How many seeds a mutant must survive by default. A seed with clients takes several times as long. */
 export const defaultSearchSeeds = { simulator: 1_000, "client-simulation": 200 } as const;
@@ -25,7 +25,8 @@ export interface Kill {
 export class MutantRunner {
   readonly #cache: SeedCache;
   readonly #searchSeeds: number | undefined;
-  readonly #testBaselines = new Map<string, Promise<RunResult>>();
+  readonly #testBaselines = new Map<string, Promise<TestResults>>();
+  readonly #idleServers: TestServer[] = [];
   readonly #checkBaselines = new Map<string, Promise<Finding[]>>();
 
   constructor(cache: SeedCache, searchSeeds?: number) {
@@ -71,18 +72,38 @@ export class MutantRunner {
   }
 
   async #killByTest(mutant: Mutant, { file, test }: TestKiller): Promise<Kill | undefined> {
-    const args = ["run", file, `--testNamePattern=${test}`, "--reporter=dot", "--bail=1"];
-    const key = `${file} ${test}`;
-    const pending = this.#testBaselines.get(key) ?? run(vitest, args, { deadlineMs });
-    this.#testBaselines.set(key, pending);
-    const baseline = await pending;
-    if (baseline.code !== 0 || !/Tests\s+\d+ passed/.test(baseline.output)) {
-      throw new Error(`its tests do not pass without it:\n${baseline.output}`);
-    }
     await checkMutantLoads(mutant);
-    const { code, output } = await run(vitest, args, { deadlineMs, env: environmentOf(mutant) });
-    return code !== 0 && /Tests\s+\d+ failed/.test(output) ? { failure: test } : undefined;
+    const { passed, failed, errors } = await this.#runTests(file, new RegExp(test), mutant);
+    const [failure] = failed;
+    if (failure === undefined) {
+      if (passed.length > 0) return undefined;
+      throw new Error([`no test ran that matches "${test}"`, ...errors].join("\n"));
+    }
+    const baseline = await this.#testBaselines.getOrInsertComputed(file, () => this.#runTests(file, killersIn(file)));
+    if (!baseline.passed.includes(failure)) throw new Error(`the test does not pass without it: ${failure}`);
+    return { failure };
   }
+
+  async #runTests(file: string, pattern: RegExp, mutant?: Mutant): Promise<TestResults> {
+    const server = this.#idleServers.pop() ?? new TestServer();
+    try {
+      return await server.run(file, pattern, mutant);
+    } finally {
+      this.#idleServers.push(server);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#idleServers.splice(0).map((server) => server.close()));
+  }
+}
+
+/** Matches every test of a file that is registered as a killer. */
+function killersIn(file: string): RegExp {
+  const tests = mutants.flatMap(({ killer }) =>
+    killer.by === "scenario" && killer.file === file ? [killer.test] : [],
+  );
+  return new RegExp(tests.join("|"));
 }
 
 async function checkMutantLoads(mutant: Mutant): Promise<void> {
@@ -92,9 +113,4 @@ async function checkMutantLoads(mutant: Mutant): Promise<void> {
   // This program loads, and then kills itself silently for lack of a parent.
   const hasKilledItself = output === "" && mutant.rewrites.every(({ file }) => file.endsWith("/sandbox/child.ts"));
   if (code !== 0 && !hasKilledItself) throw new Error(`it does not load:\n${output}`);
-}
-
-/** Uses NODE_OPTIONS, because the child processes of a test must load the mutant too. */
-function environmentOf(mutant: Mutant): NodeJS.ProcessEnv {
-  return { NODE_OPTIONS: `--import=${preload}`, [mutantVariable]: mutant.name };
 }

@@ -14,12 +14,18 @@ export function chosenMutant(): Mutant | undefined {
   return name === undefined || name === "" ? undefined : mutantNamed(name);
 }
 
+/** Makes a process load the mutant, or none. Uses NODE_OPTIONS, because its child processes must load it too. */
+export function environmentOf(mutant: Mutant | undefined): Record<string, string> {
+  const preload = new URL("preload.ts", import.meta.url).href;
+  return { NODE_OPTIONS: mutant === undefined ? "" : `--import=${preload}`, [mutantVariable]: mutant?.name ?? "" };
+}
+
 /** Returns the source of a module with the mutant applied, or undefined if the mutant does not change it. */
 export function rewriteSource(mutant: Mutant, path: string, source: string): string | undefined {
   return isRewritten(mutant, path) ? applyMutant(mutant, fileOf(path), source) : undefined;
 }
 
-export function isRewritten({ rewrites }: Mutant, path: string): boolean {
+function isRewritten({ rewrites }: Mutant, path: string): boolean {
   const file = fileOf(path);
   return rewrites.some((rewrite) => rewrite.file === file);
 }

@@ -1,0 +1,62 @@
+import { join } from "node:path";
+import { type Vitest, createVitest } from "vitest/node";
+import { root } from "../../tools/workspace.ts";
+import configuration from "../../vitest.config.ts";
+import { processTimeoutMs } from "../simulation/checks.ts";
+import type { Mutant } from "./mutant.ts";
+import { environmentOf, rewriteSource } from "./rewriting.ts";
+
+/** The full names of the tests that ran, and the errors outside of any test. */
+export interface TestResults {
+  readonly passed: readonly string[];
+  readonly failed: readonly string[];
+  readonly errors: readonly string[];
+}
+
+/**
+ * Runs one test file at a time, each in a new process. Starting vitest and transforming the sources takes several times
+ * as long as a typical killer, so one instance serves many mutants.
+ */
+export class TestServer {
+  readonly #started: Promise<Vitest>;
+  #mutant: Mutant | undefined;
+
+  constructor() {
+    const { projects: _, ...common } = configuration.test ?? {};
+    const mutation = {
+      name: "mutation",
+      enforce: "pre",
+      transform: (code: string, id: string) => this.#mutant && rewriteSource(this.#mutant, id, code),
+    } as const;
+    // Without the cache on disk, no other run can load a mutated module.
+    const test = { ...common, fsModuleCache: false, reporters: [{}], silent: true };
+    this.#started = createVitest(
+      { root, config: false, watch: false },
+      { ...configuration, plugins: [mutation], test },
+    );
+  }
+
+  /** Runs the tests whose names match `pattern`. With a mutant, stops at the first failure. */
+  async run(file: string, pattern: RegExp, mutant?: Mutant): Promise<TestResults> {
+    const vitest = await this.#started;
+    const project = vitest.getRootProject();
+    const rewritten = [this.#mutant, mutant].flatMap((each) => each?.rewrites ?? []);
+    for (const rewrite of rewritten) vitest.invalidateFile(join(root, rewrite.file));
+    this.#mutant = mutant;
+    project.config.env = { ...project.config.env, ...environmentOf(mutant) };
+    project.config.bail = mutant === undefined ? 0 : 1;
+    const specification = project.createSpecification(join(root, file), { testNamePattern: pattern });
+    // The first cancellation waits for the running test, and the second kills its process.
+    using _deadline = setInterval(() => void vitest.cancelCurrentRun("keyboard-input"), processTimeoutMs / 2);
+    vitest.state.filesMap.clear();
+    const { testModules, unhandledErrors } = await vitest.runTestSpecifications([specification]);
+    const namesOf = (state: "passed" | "failed"): string[] =>
+      testModules.flatMap(({ children }) => [...children.allTests(state)]).map(({ fullName }) => fullName);
+    const errors = [...testModules.flatMap((module) => module.errors()), ...unhandledErrors] as Error[];
+    return { passed: namesOf("passed"), failed: namesOf("failed"), errors: errors.map(({ message }) => message) };
+  }
+
+  async close(): Promise<void> {
+    await (await this.#started).close();
+  }
+}
