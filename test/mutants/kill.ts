@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { run } from "../../tools/run.ts";
+import { tierOf } from "../../tools/suite/tiers.ts";
 import { type Check, type Finding, processTimeoutMs as deadlineMs, runChecks } from "../simulation/checks.ts";
 import { profiles, seedsOf } from "../simulation/seed-profiles.ts";
 import type { Mutant, SeedKiller, TestKiller } from "./mutant.ts";
@@ -72,13 +73,16 @@ export class MutantRunner {
   }
 
   async #killByTest(mutant: Mutant, { file, test }: TestKiller): Promise<Kill | undefined> {
-    await checkMutantLoads(mutant);
+    // Any other test may start a process, and would fail if that cannot load the mutant.
+    if (tierOf(file) !== "memory") await checkMutantLoads(mutant);
     const { passed, failed, errors } = await this.#runTests(file, new RegExp(test), mutant);
     const [failure] = failed;
     if (failure === undefined) {
       if (passed.length > 0) return undefined;
       throw new Error([`no test ran that matches "${test}"`, ...errors].join("\n"));
     }
+    const crash = errors.find((error) => /^ReferenceError|is not a function$/.test(error));
+    if (crash !== undefined) throw new Error(`it uses a name that does not exist: ${crash}`);
     const baseline = await this.#testBaselines.getOrInsertComputed(file, () => this.#runTests(file, killersIn(file)));
     if (!baseline.passed.includes(failure)) throw new Error(`the test does not pass without it: ${failure}`);
     return { failure };

@@ -6,7 +6,7 @@ import { processTimeoutMs } from "../simulation/checks.ts";
 import type { Mutant } from "./mutant.ts";
 import { environmentOf, rewriteSource } from "./rewriting.ts";
 
-/** The full names of the tests that ran, and the errors outside of any test. */
+/** The full names of the tests that ran, and every error of the run. */
 export interface TestResults {
   readonly passed: readonly string[];
   readonly failed: readonly string[];
@@ -28,8 +28,9 @@ export class TestServer {
       enforce: "pre",
       transform: (code: string, id: string) => this.#mutant && rewriteSource(this.#mutant, id, code),
     } as const;
-    // Without the cache on disk, no other run can load a mutated module.
-    const test = { ...common, fsModuleCache: false, reporters: [{}], silent: true };
+    const env = { ...common.env, NODE_COMPILE_CACHE: join(root, "node_modules/.cache/compiled") };
+    // Without vitest's cache on disk, no other run can load a mutated module.
+    const test = { ...common, env, fsModuleCache: false, reporters: [{}], silent: true };
     this.#started = createVitest(
       { root, config: false, watch: false },
       { ...configuration, plugins: [mutation], test },
@@ -50,10 +51,15 @@ export class TestServer {
     using _deadline = setInterval(() => void vitest.cancelCurrentRun("keyboard-input"), processTimeoutMs / 2);
     vitest.state.filesMap.clear();
     const { testModules, unhandledErrors } = await vitest.runTestSpecifications([specification]);
+    const tests = testModules.flatMap(({ children }) => [...children.allTests()]);
     const namesOf = (state: "passed" | "failed"): string[] =>
-      testModules.flatMap(({ children }) => [...children.allTests(state)]).map(({ fullName }) => fullName);
-    const errors = [...testModules.flatMap((module) => module.errors()), ...unhandledErrors] as Error[];
-    return { passed: namesOf("passed"), failed: namesOf("failed"), errors: errors.map(({ message }) => message) };
+      tests.filter((test) => test.result().state === state).map(({ fullName }) => fullName);
+    const errors = [
+      ...tests.flatMap((test) => test.result().errors ?? []),
+      ...testModules.flatMap((module) => module.errors()),
+      ...(unhandledErrors as Error[]),
+    ].map(({ name, message }) => `${name}: ${message}`);
+    return { passed: namesOf("passed"), failed: namesOf("failed"), errors };
   }
 
   async close(): Promise<void> {
