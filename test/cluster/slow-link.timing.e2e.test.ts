@@ -322,6 +322,22 @@ describe("a standby with a slow link to its voter relays", () => {
   });
 });
 
+it("voters with slow links accept a put, and repair does not copy it", async () => {
+  await using closing = new AsyncDisposableStack();
+  const cluster = closing.adopt(await createCluster({ flags: [] }), (started) => started.close());
+  const wires: Wire[] = [];
+  const plan = async (name: string) => {
+    const url = `http://127.0.0.1:${await freePort()}`;
+    return { name, url, flags: ["--listen-url", url, "--advertise-url", await openSlowLink(url, wires, closing)] };
+  };
+  const members = await Promise.all(["a", "b", "c"].map(plan));
+  await cluster.form(...members);
+  const client = closing.adopt(connect({ endpoints: [members.at(0)!.url], discovery: false }), (each) => each.close());
+  await expectSent(6, wires, async () => {
+    for (const key of ["x", "y", "z"]) await client.put(key, randomBytes(megabyte));
+  });
+});
+
 it("a client of quorate-etcd on a slow link completes a put and a get", async () => {
   await using closing = new AsyncDisposableStack();
   const cluster = closing.adopt(await createCluster({ flags: [] }), (started) => started.close());

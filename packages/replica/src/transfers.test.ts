@@ -269,6 +269,15 @@ describe("a write of 1 MB (R87)", () => {
     expect(links.sentBytes).toBeLessThan(2.1e6);
   });
 
+  it("is not copied by repair while it is on its way to the slowest voter", async () => {
+    const [a, b, c] = await start("a", "b", "c");
+    await cluster.pause(10_000);
+    Object.assign(links, { bytesPerMs: 250, roundTripMs: 20, sentBytes: 0, isUplinkShared: true });
+    await a.replica.change("k", write, cluster.now() + 60_000);
+    for (const node of [b, c]) await cluster.until("the value has arrived", () => isStoredOn(node, "k"));
+    expect(links.sentBytes).toBeLessThan(2.1e6);
+  });
+
   it("is sent again within the default timeout if it was lost", async () => {
     const [a] = await start("a", "b", "c");
     const startedAtMs = cluster.now();

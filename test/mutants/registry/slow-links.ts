@@ -50,6 +50,13 @@ export const slowLinks: readonly Mutant[] = [
     killer: byTest(transferTests, "if it was lost"),
   },
   {
+    name: "arriving-value-is-repaired",
+    rule: "R87",
+    breaks: "repair copies a large value whose accept is still on its way",
+    rewrites: [{ file: "packages/replica/src/repair/repair.ts", from: "missing.some(mayArrive)", to: "false" }],
+    killer: byTest(transferTests, "is not copied by repair"),
+  },
+  {
     name: "transferring-peer-stream-is-replaced",
     rule: "R87",
     breaks: "a stream to a peer is replaced while a large frame is on its way",
