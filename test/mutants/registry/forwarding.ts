@@ -150,7 +150,7 @@ export const forwarding: readonly Mutant[] = [
       {
         file: "packages/replica/src/forwarding/forwarder.ts",
         from: "        return this.#recordAttempt(forwarded, reply);\n",
-        to: '        this.#recordAttempt(forwarded, reply);\n        return forwarded.end({ kind: "chosen", results: resultsAt(forwarded, reply.ballot) ?? [] });\n',
+        to: '        this.#recordAttempt(forwarded, reply);\n        return this.#end(forwarded, { kind: "chosen", results: resultsAt(forwarded, reply.ballot) ?? [] });\n',
       },
     ],
     killer: bySimulator(),
