@@ -84,7 +84,7 @@ const windows = mutantsOf("R54", [
     `${replica}/acceptor/acceptor-host.ts`,
     "this.#options.ballots.skip(countersUsedBy(pending, body));",
     "",
-    byTest(`${replica}/repair/narrow-link.test.ts`, "large new values"),
+    byTest(`${replica}/repair/narrow-link.test.ts`, "only for the first large new values"),
   ],
   [
     "queued-phase-times-out",

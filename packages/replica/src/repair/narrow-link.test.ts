@@ -49,3 +49,24 @@ it.each([
 
   expect(links.sentBytes / (keys.length * value.length)).toBeLessThan(1.1);
 });
+
+it("M13: with a second voter down, repair needs rounds only for the first large new values", async () => {
+  const links = new Links();
+  const options = { limits: defaultReplicaLimits, transport: links.transport };
+  const cluster = await startVirtualCluster(["a", "b", "c"], 1, options);
+  onTestFinished(() => cluster.close());
+  const [a, c] = [cluster.node("a"), cluster.node("c")];
+  const [keys, value] = [Array.from({ length: 20 }, (_, index) => `k${index}`), "v".repeat(200_000)];
+  await cluster.put(c, "before", "v");
+  c.crash();
+  for (const key of keys) await cluster.put(a, key, value);
+  await c.restart();
+  // A restarted voter does not vote until the others have confirmed that its disk is current (R19).
+  await cluster.pause(100);
+  cluster.node("b").crash();
+  Object.assign(links, { bytesPerMs: 12_500, roundTripMs: 20, sentBytes: 0, down: "b" });
+
+  for (const key of keys) await cluster.until(`the repair of ${key}`, () => isStoredOn(c, key));
+
+  expect(links.sentBytes / (keys.length * value.length)).toBeLessThan(1.3);
+});
