@@ -24,6 +24,7 @@ import {
 } from "./rescue.ts";
 import { restoreRegisters } from "./restore.ts";
 import { ActorWorkload, type ShopBackup, hasShopWorkload } from "./workloads/actors.ts";
+import { BulkWorkload, hasBulkWorkload } from "./workloads/bulk.ts";
 import { checkContention } from "./workloads/contention.ts";
 import { DeadlineWorkload, hasDeadlineWorkload } from "./workloads/deadlines.ts";
 import { RepairWorkload, hasRepairWorkload } from "./workloads/repairs.ts";
@@ -286,7 +287,9 @@ class SeedRun {
     ]);
     await this.#waitForFaultPhaseEnd(
       storing,
-      plan.lockers + plan.producers + bank.tellers > 0 || (plan.sizes ?? plan.deployment) !== undefined,
+      plan.lockers + plan.producers + bank.tellers > 0 ||
+        (plan.sizes ?? plan.deployment) !== undefined ||
+        hasBulkWorkload(this.#seed),
     );
     this.#isOver = true;
     simulation.stopFaults();
@@ -418,6 +421,7 @@ class SeedRun {
       hasDeadlineWorkload(this.#seed) && sizes === undefined
         ? new DeadlineWorkload(context, this.#createClientProcess("auction worker"))
         : undefined,
+      hasBulkWorkload(this.#seed) ? new BulkWorkload(context) : undefined,
       sizes && new LargeTransactionWorkload(context, sizes),
       sizes && new LargeLeaseWorkload(context, sizes, this.#createClientProcess("holder")),
     ].filter((workload) => workload !== undefined);

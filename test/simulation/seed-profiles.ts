@@ -43,6 +43,12 @@ function hasLargeLease(seed: number): boolean {
   );
 }
 
+/** Whether a seed has small values and several nodes that are near each other. */
+function isPlainCluster(seed: number): boolean {
+  const { cluster, distance, sizes } = generatePlan(seed);
+  return cluster["nodes"] !== 1 && (distance ?? sizes) === undefined;
+}
+
 const by = "client-simulation";
 
 export const profiles = {
@@ -69,6 +75,7 @@ export const profiles = {
   "large-transactions": { by, includes: (seed) => generatePlan(seed).sizes?.keysPerTransaction === 128, inGate: 2 },
   deployments: { by, includes: (seed) => generatePlan(seed).deployment !== undefined, inGate: 3 },
   deadlines: { by, from: 76_000_001, inGate: 2 },
+  bulk: { by, from: 77_000_001, includes: isPlainCluster, inGate: 12 },
   replacement: { by, from: 14_000_001, inGate: 3 },
   etcd: { by, from: 8_000_001, inGate: 1 },
   "etcd-rescue": { by, from: 13_000_001, inGate: 10 },

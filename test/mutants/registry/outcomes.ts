@@ -25,6 +25,15 @@ export const outcomes: readonly Mutant[] = [
     killer: byTest("apps/node/src/cli/commands/transfer/transfer.io.test.ts", "a late copy"),
   },
   {
+    name: "import-ignores-its-lease",
+    rule: "R81",
+    breaks: "a page of an import is written although its lease has been revoked",
+    rewrites: [
+      { file: "packages/services/src/store/writes/import-page.ts", from: "change.confirm = check.confirm;", to: "" },
+    ],
+    killer: bySimulator("bulk"),
+  },
+  {
     name: "import-lease-checked-once",
     rule: "R81",
     breaks: "a round of an imported key relies on a check of the lease that preceded its promise",
