@@ -295,6 +295,6 @@ export const collection: readonly Mutant[] = [
     rule: "R14",
     breaks: "all members collect the same key concurrently and preempt each other",
     rewrites: [{ file: "packages/replica/src/gc/tombstones.ts", from: " + rank * this.#turnMs;", to: ";" }],
-    killer: bySimulator(),
+    killer: byTest("packages/replica/src/gc/tombstones.test.ts", "plus turnMs for each member"),
   },
 ];

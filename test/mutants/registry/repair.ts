@@ -143,7 +143,7 @@ export const repair: readonly Mutant[] = [
         to: acceptStatement.replace("(slot,", "({ ...slot, floor: zeroBallot },"),
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/replica/src/acceptor/copies.test.ts", "minimum promise left by garbage collection"),
   },
   {
     name: "repair-of-what-is-to-come",
