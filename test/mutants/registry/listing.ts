@@ -29,7 +29,7 @@ export const listing: readonly Mutant[] = [
         to: "false",
       },
     ],
-    killer: byTest("packages/simulator/src/atomic-read.test.ts", "among five busy voters"),
+    killer: byTest("packages/replica/src/transactions/lock-free-reader.test.ts", "on which the stores differ"),
   },
   {
     name: "list-of-one-store",

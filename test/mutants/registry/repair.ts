@@ -140,7 +140,7 @@ export const repair: readonly Mutant[] = [
       {
         file: copiesFile,
         from: acceptStatement,
-        to: acceptStatement.replace("(slot,", "({ ...slot, floor: zeroBallot },"),
+        to: acceptStatement.replace("accept(slot,", "accept({ ...slot, floor: zeroBallot },"),
       },
     ],
     killer: byTest("packages/replica/src/acceptor/copies.test.ts", "minimum promise left by garbage collection"),

@@ -80,6 +80,16 @@ describe("an atomic read of several keys without locks", () => {
     expect(reads).not.toHaveBeenCalled();
   });
 
+  it("leaves keys on which the stores differ to a transaction, instead of running a round for each", async () => {
+    const { cluster, n1, n3, read } = await start();
+    cluster.network.filter((_, __, to) => (to === n3.address ? "drop" : "deliver"));
+    await cluster.put(n1, "a", "1");
+    cluster.node("n2").crash();
+    cluster.network.filter(undefined);
+    expect(await read("ab")).toBeUndefined();
+    expect(await read("a")).toBe("1");
+  });
+
   it("sends no message if isWanted rejects the local copies", async () => {
     const { read } = await start();
     const reads = vi.spyOn(Reader.prototype, "read");

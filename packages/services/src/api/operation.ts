@@ -36,8 +36,8 @@ export interface Operation<Input, Output> extends AccessRule<Input> {
   readonly isAdministrative?: true;
   /** The input has a field `idempotencyKey`, which the pipeline fills from the call. */
   readonly acceptsIdempotencyKey?: true;
-  /** Set if the request always has a condition on the revision, which makes a retry safe. */
-  readonly expectsRevision?: true;
+  /** The request itself has a field for an idempotency key or an expected revision, which can make a retry safe. */
+  readonly allowsSafeRetry?: true;
   /** Throws if this node must not pass the call on to a voter. */
   readonly beforeProxying?: (context: RequestContext) => void;
   /** Validates the input and calls a service. */

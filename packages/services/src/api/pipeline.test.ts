@@ -6,6 +6,8 @@ import { costOfWrite } from "../store/admission/cost.ts";
 import { busyLanes, planWith } from "../store/admission/gate.test-support.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import type { Call, Operation } from "./operation.ts";
+import { KV, write } from "./operations/kv.ts";
+import { Lease } from "./operations/leases.ts";
 import { Pipeline } from "./pipeline.ts";
 
 const large = 100_000;
@@ -64,6 +66,15 @@ describe("Pipeline", () => {
     await expect(pipeline.invoke(node, operation, {}, call())).rejects.toThrow(/apply it twice$/);
     const accepting = { ...operation, acceptsIdempotencyKey: true } as const;
     await expect(pipeline.invoke(node, accepting, {}, call())).rejects.toThrow("the same idempotency key");
+  });
+
+  const { Write, CompareAndSet, Txn, TxnOnce } = KV;
+  const writes = { write, Write, CompareAndSet, Txn, TxnOnce, Put: Lease.Put, PutOnce: Lease.PutOnce };
+  it.each(Object.entries(writes))("advises a safe retry for %s, whose request can carry one", async (_, rules) => {
+    const { node, pipeline, run, operation, call } = setUp();
+    run.mockRejectedValue(new ServiceError("OUTCOME_UNKNOWN", `no quorum; ${unknownOutcomeAdvice}`, {}, "unknown"));
+    const stubbed = { ...rules, ...operation, lane: "keys" } as Operation<object, object>;
+    await expect(pipeline.invoke(node, stubbed, {}, call())).rejects.toThrow(unknownOutcomeAdvice);
   });
 
   it("passes an idempotency key only to an operation that accepts one", async () => {

@@ -98,7 +98,7 @@ export class Pipeline {
   ): void {
     const { inFlight, deadlines, gate, clock } = this.#services;
     const cost = (operation.cost ?? costOfInput)(input);
-    const hasSafeRetry = operation.acceptsIdempotencyKey ?? operation.expectsRevision ?? false;
+    const hasSafeRetry = operation.acceptsIdempotencyKey ?? operation.allowsSafeRetry ?? false;
     const running: Running = { call, cost, hasSafeRetry };
     inFlight.begin();
     const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);

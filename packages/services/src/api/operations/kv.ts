@@ -44,6 +44,7 @@ export const put: Operation<writes.Put, OutputOf<"put">> = {
 /** A put whose condition comes from a `WriteRequest`. */
 export const write: Operation<writes.Put & { readonly condition?: ExpectedContent | undefined }, OutputOf<"put">> = {
   permission: put.permission,
+  allowsSafeRetry: true,
   cost: keyWriteCost,
   run(context, input, call) {
     const { condition } = input;
@@ -78,7 +79,7 @@ export const deletePrefix: Operation<PrefixDeletion, DeletedPage> = {
 };
 
 export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compareAndSet">> = {
-  expectsRevision: true,
+  allowsSafeRetry: true,
   permission: ({ key }) => keyPermission("write", key),
   cost: keyWriteCost,
   run: afterIntents(async (context, { key, expected, value }, call) => {
@@ -131,12 +132,14 @@ export const KV: Service<"KV"> = {
   Import: importKeys,
   List: list,
   CompareAndSet: {
+    allowsSafeRetry: true,
     permission: ({ key, value }) => put.permission({ key, value }),
     cost: keyWriteCost,
     run: (context, { key, value, ...request }, call) =>
       compareAndSet.run(context, { key, value, expected: conditionOf(request) }, call),
   },
   Write: {
+    allowsSafeRetry: true,
     permission: ({ key, value }) => put.permission({ key, value }),
     cost: keyWriteCost,
     run(context, { key, value, idempotencyKey, ...request }, call) {
@@ -145,12 +148,14 @@ export const KV: Service<"KV"> = {
     },
   },
   Txn: {
+    allowsSafeRetry: true,
     permission: (request) => txn.permission(txnOf(request)),
     lane: txnLane,
     cost: (request) => txnCost(txnOf(request)),
     run: async (context, request, call) => txnResponseOf(await txn.run(context, txnOf(request), call)),
   },
   TxnOnce: {
+    allowsSafeRetry: true,
     permission: (request) => (request.txn === null ? anyUser : txn.permission(txnOf(request.txn))),
     lane: txnLane,
     cost: (request) => (request.txn === null ? leastCost : txnCost(txnOf(request.txn))),

@@ -55,11 +55,13 @@ export const Lease: Service<"Lease"> = {
   TimeToLive: timeToLive,
   List: list,
   Put: {
+    allowsSafeRetry: true,
     permission: ({ key, value }) => put.permission({ key, value }),
     cost: keyWriteCost,
     run: (context, request, call) => put.run(context, parseLeasedPut(request), call),
   },
   PutOnce: {
+    allowsSafeRetry: true,
     permission: (request) => (request.put === null ? anyUser : put.permission(request.put)),
     cost: (request) => (request.put === null ? leastCost : keyWriteCost(request.put)),
     async run(context, { idempotencyKey, put: request }, call) {
