@@ -64,6 +64,7 @@ export class MutantRunner {
   async #findFirstViolation(mutant: Mutant, checks: readonly Check[]): Promise<Finding | undefined> {
     const [finding] = await runChecks(checks, { env: environmentOf(mutant), findingsMax: 1 });
     if (finding === undefined) return undefined;
+    throwIfOutdated(finding.detail);
     const key = JSON.stringify(finding.check);
     const pending = this.#checkBaselines.get(key) ?? runChecks([finding.check]);
     this.#checkBaselines.set(key, pending);
@@ -81,8 +82,7 @@ export class MutantRunner {
       if (passed.length > 0) return undefined;
       throw new Error([`no test ran that matches "${test}"`, ...errors].join("\n"));
     }
-    const crash = errors.find((error) => /^ReferenceError|is not a function$/.test(error));
-    if (crash !== undefined) throw new Error(`it uses a name that does not exist: ${crash}`);
+    throwIfOutdated(errors.join("\n"));
     const baseline = await this.#testBaselines.getOrInsertComputed(file, () => this.#runTests(file, killersIn(file)));
     if (!baseline.passed.includes(failure)) throw new Error(`the test does not pass without it: ${failure}`);
     return { failure };
@@ -100,6 +100,12 @@ export class MutantRunner {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#idleServers.splice(0).map((server) => server.close()));
   }
+}
+
+/** A mutant is not type-checked, so after a renaming it fails for another reason than its bug. */
+function throwIfOutdated(errors: string): void {
+  const [crash] = /^.* is not (defined|a function)$/m.exec(errors) ?? [];
+  if (crash !== undefined) throw new Error(`it uses a name that does not exist: ${crash}`);
 }
 
 /** Matches every test of a file that is registered as a killer. */

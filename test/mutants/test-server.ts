@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { type Vitest, createVitest } from "vitest/node";
 import { root } from "../../tools/workspace.ts";
-import configuration from "../../vitest.config.ts";
 import { processTimeoutMs } from "../simulation/checks.ts";
 import type { Mutant } from "./mutant.ts";
 import { environmentOf, rewriteSource } from "./rewriting.ts";
@@ -18,10 +17,12 @@ export interface TestResults {
  * as long as a typical killer, so one instance serves many mutants.
  */
 export class TestServer {
-  readonly #started: Promise<Vitest>;
+  readonly #started = this.#start();
   #mutant: Mutant | undefined;
 
-  constructor() {
+  async #start(): Promise<Vitest> {
+    // Loading it reads SEED, which the command must have checked first.
+    const { default: configuration } = await import("../../vitest.config.ts");
     const { projects: _, ...common } = configuration.test ?? {};
     const mutation = {
       name: "mutation",
@@ -31,10 +32,7 @@ export class TestServer {
     const env = { ...common.env, NODE_COMPILE_CACHE: join(root, "node_modules/.cache/compiled") };
     // Without vitest's cache on disk, no other run can load a mutated module.
     const test = { ...common, env, fsModuleCache: false, reporters: [{}], silent: true };
-    this.#started = createVitest(
-      { root, config: false, watch: false },
-      { ...configuration, plugins: [mutation], test },
-    );
+    return await createVitest({ root, config: false, watch: false }, { ...configuration, plugins: [mutation], test });
   }
 
   /** Runs the tests whose names match `pattern`. With a mutant, stops at the first failure. */

@@ -128,6 +128,8 @@ export class BulkWorkload implements Workload {
     const earliestEndMs = simulation.time.nowMs + this.#ttlMs;
     if (!(await this.#untilDone((client) => client.put(key, "expiring", { ttlMs: this.#ttlMs })))) return;
     const listed = await this.#untilDone((client) => Array.fromAsync(client.list({ prefix: key, withTtl: true })));
+    if (listed?.length === 0 && simulation.time.nowMs < earliestEndMs)
+      report("a list shows when a key expires", "R80", `${key} is missing before the end of its TTL`);
     for (const { ttlMs = Infinity } of listed ?? []) {
       count("TTL listed");
       // The time is rounded to milliseconds.
