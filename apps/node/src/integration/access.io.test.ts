@@ -62,6 +62,7 @@ describe("access control", () => {
     await enable();
     for (const key of ["a", "app", "app/1", "app/2", "apple", "b", "b/1", "c"]) await root.put(key, key);
     expect(await Array.fromAsync(ada.listKeys())).toEqual(["app/1", "app/2", "b"]);
+    expect(await Array.fromAsync(ada.listKeys({ prefix: "a" }))).toEqual(["app/1", "app/2"]);
     expect(await Array.fromAsync(ada.listKeys({ prefix: "app/" }))).toEqual(["app/1", "app/2"]);
     expect(await Array.fromAsync(ada.listKeys({ reverse: true }))).toEqual(["b", "app/2", "app/1"]);
     expect(await Array.fromAsync(eve.listKeys())).toEqual([]);
