@@ -29,6 +29,13 @@ export const slowLinks: readonly Mutant[] = [
     killer: byTest(tests, "not beyond its timeout"),
   },
   {
+    name: "node-ends-slow-upload",
+    rule: "R87",
+    breaks: "a node ends a large request at the timeout of one attempt, although its upload advances",
+    rewrites: [{ file: `${folder}/endpoint.ts`, from: "isLarge ? limitMsMax : limitMs", to: "limitMs" }],
+    killer: byTest(tests, "allows for the upload"),
+  },
+  {
     name: "keepalive-ignores-queued-data",
     rule: "R87",
     breaks: "a node closes a connection whose ping waits behind a large response",

@@ -3,14 +3,14 @@ import { operatePath } from "@quorate/protos/calls";
 import type { SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import type { OperationKind } from "../classify-failure.ts";
-import { avoidForeignMs, avoidMs, reconnectMs, pingTimeoutMs, livenessValidMs } from "../limits.ts";
+import { avoidForeignMs, avoidMs, reconnectMs, pingTimeoutMs, livenessValidMs, responseMarginMs } from "../limits.ts";
 import { type Platform, nodePlatform } from "../platform.ts";
 import { status } from "../status.ts";
 import { waitWithTimeout } from "../wait.ts";
 import { type Call, type CallEvents, createFailure, nodeTimeoutMs, postponedDeadline } from "./call.ts";
 import { type ExpectedCluster, withClusterId } from "./expected-cluster.ts";
 import type { CallResult, Method } from "./method.ts";
-import { type CallFailure, CallbackCall, sizeOf } from "./session-call.ts";
+import { type CallFailure, CallbackCall } from "./session-call.ts";
 import { Session, type SessionEvents } from "./session.ts";
 import { traceHeadersOf } from "./tracing.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
@@ -137,9 +137,7 @@ export class Endpoint {
       if (answer.kind !== "unsupported") return answer;
     }
     const spentMs = this.platform.now() - startedAt;
-    // The node's timeout of a unary call also runs while the request is uploaded.
-    const unaryMs = Math.min(limitMs + slowLinkMs(sizeOf(operation)), limitMsMax);
-    return callUnary(this, operation, unaryMs - spentMs, signal, limitMsMax - spentMs);
+    return callUnary(this, operation, limitMs - spentMs, signal, limitMsMax - spentMs);
   }
 
   /** Makes a unary call, which is cancelled when `limitMs` expires or the signal aborts. */
@@ -187,15 +185,21 @@ export class Endpoint {
         },
       };
       const metadata = withClusterId(this.cluster, path, traceHeadersOf(request));
-      const call = connection.call(path, nodeTimeoutMs(limitMs), events, metadata);
+      const message = requestSerialize(request);
+      // The node's timeout includes the upload, and cannot be extended while that advances (R87).
+      const uploadMs = slowLinkMs(message.length);
+      const isLarge = uploadMs > responseMarginMs;
+      const call = connection.call(path, nodeTimeoutMs(isLarge ? limitMsMax : limitMs), events, metadata);
       const abortCall = (kind: "late" | "stopped"): void => {
         finish(kind === "late" ? { kind } : { kind, sent: true });
         call.cancel();
       };
       const stop = (): void => abortCall("stopped");
-      const cancelTimer = this.startAttemptTimer(limitMs, limitMsMax, () => abortCall("late"));
+      // A proxy hides the progress of the upload.
+      const attemptMs = Math.min(limitMs + uploadMs, limitMsMax);
+      const cancelTimer = this.startAttemptTimer(attemptMs, limitMsMax, () => abortCall("late"));
       onAbort(signal, stop);
-      call.write(requestSerialize(request));
+      call.write(message);
       call.end();
     });
   }

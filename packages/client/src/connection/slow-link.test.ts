@@ -1,6 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { readAttemptMs, silenceMs, sweepMs } from "../limits.ts";
+import { nodeTimeoutMs } from "./call.ts";
 import { Endpoint } from "./endpoint.ts";
 import type { Connection } from "./transport.ts";
 
@@ -62,6 +63,16 @@ describe.each(Object.entries(attempts))("R87: %s", (_, attempt) => {
     await vi.advanceTimersByTimeAsync(silenceMs + sweepMs);
     expect(ended).toHaveBeenCalledExactlyOnceWith({ kind: "late" });
   });
+});
+
+it.each([
+  { bytes: 1_000, limitMs: readAttemptMs },
+  { bytes: 1_000_000, limitMs: timeoutMs },
+])("R87: the node's timeout allows for the upload of $bytes bytes", async ({ bytes, limitMs }) => {
+  const { endpoint, connection } = await openBusyEndpoint();
+  const call = vi.spyOn(connection as Connection, "call");
+  void endpoint.unary(services.KV.Put, { key: "k", value: new Uint8Array(bytes) }, readAttemptMs, signal, timeoutMs);
+  expect(call.mock.lastCall?.[1]).toBe(nodeTimeoutMs(limitMs));
 });
 
 it("R87: a node is avoided for a pending write only after its transfer has stopped", async () => {
