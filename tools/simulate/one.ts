@@ -28,12 +28,17 @@ export async function runSingleSeed(seed: number, { plan: difference, trace }: S
 /** Writes a trace as JSON and as text, and the timeline of a non-linearizable history. Returns the file names. */
 export function writeTrace(file: string, { trace, timeline, ...result }: SeedResult): readonly string[] {
   const texts: (readonly [name: string, text: string])[] = [
-    [file, `${JSON.stringify({ format: 1, ...result, events: trace }, undefined, 1)}\n`],
+    [file, `${JSON.stringify({ format: 1, ...result, events: trace }, shortenBytes, 1)}\n`],
     [`${file}.txt`, renderTrace(trace)],
   ];
   if (timeline !== undefined) texts.push([`${file}.html`, timeline]);
   for (const [name, text] of texts) writeOrThrow(name, () => writeFileSync(name, text));
   return texts.map(([name]) => name);
+}
+
+/** JSON takes a line for each byte, so the values of a transfer would exceed the longest string. */
+function shortenBytes(_: string, value: unknown): unknown {
+  return value instanceof Uint8Array ? value.subarray(0, 1_024) : value;
 }
 
 function planWithOverrides(seed: number, difference: SimulateArguments["plan"]): SeedResult["plan"] {

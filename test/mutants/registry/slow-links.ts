@@ -64,6 +64,13 @@ export const slowLinks: readonly Mutant[] = [
     killer: byTest(transferTests, "is not copied by repair"),
   },
   {
+    name: "arrived-value-is-repaired",
+    rule: "R54",
+    breaks: "repair fetches a large value that has arrived since the comparison, and has left the cache",
+    rewrites: [{ file: "packages/replica/src/repair/jobs.ts", from: "valueBytes > largeBytes", to: "false" }],
+    killer: byTest("packages/replica/src/repair/jobs.test.ts", "has left the cache"),
+  },
+  {
     name: "transferring-peer-stream-is-replaced",
     rule: "R87",
     breaks: "a stream to a peer is replaced while a large frame is on its way",

@@ -8,12 +8,13 @@ import { RepairJobs, type RepairJobsOptions } from "./jobs.ts";
 const member = { node: "b", store: "b", address: "b" } as Member;
 const ballotAt = (counter: number) => ({ epoch: 1, counter, proposer: "p" }) as Ballot;
 
-it("R54: a copy from a silent member runs rounds only for the values that the store still lacks", async () => {
+/** Copies three keys from a silent member. The cache is empty, and one of them has arrived since its range was read. */
+async function copyFromSilentMember(valueBytes: number) {
   const stored = new Map([
     ["older", { accepted: ballotAt(1) }],
     ["arrived", { accepted: ballotAt(2) }],
   ]);
-  const rewritten: string[] = [];
+  const [fetched, rewritten] = [[] as string[], [] as string[]];
   const jobs = new RepairJobs({
     clock: { now: () => 0 },
     limits: { payloadBytesMax: 1 },
@@ -24,7 +25,7 @@ it("R54: a copy from a silent member runs rounds only for the values that the st
       dataQuorumContext: () => ({ members: [member] }),
     },
     peers: { quorumRoundTripMs: () => 0 },
-    requests: { fetch: async () => undefined },
+    requests: { fetch: async (_: Member, __: Context, keys: readonly string[]) => void fetched.push(...keys) },
     proposer: {
       runIdentityRound: async (key: string) => {
         rewritten.push(key);
@@ -32,9 +33,22 @@ it("R54: a copy from a silent member runs rounds only for the values that the st
       },
     },
   } as unknown as RepairJobsOptions);
-  const missing = ["absent", "arrived", "older"].map((key) => ({ key, ballot: ballotAt(2), isAbsent: true }));
+  const missing = ["absent", "arrived", "older"].map((key) => ({
+    key,
+    ballot: ballotAt(2),
+    isAbsent: true,
+    valueBytes,
+  }));
   jobs.copy(member, { epoch: 1 } as Context, missing);
   await jobs.waitUntilIdle();
-  expect(rewritten).toEqual(["absent", "older"]);
   expect(jobs.missing).toBe(0);
+  return { fetched, rewritten };
+}
+
+it("R54: a copy from a silent member runs rounds only for the values that the store still lacks", async () => {
+  expect((await copyFromSilentMember(1)).rewritten).toEqual(["absent", "older"]);
+});
+
+it("R54: a large value is not fetched if it has arrived, and has left the cache", async () => {
+  expect((await copyFromSilentMember(100_000)).fetched).toEqual(["absent", "older"]);
 });
