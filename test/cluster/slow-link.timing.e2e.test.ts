@@ -271,12 +271,23 @@ describe("a client on a slow link completes", () => {
   });
   afterAll(() => cluster.close());
 
+  // The preparations keep the node busy for seconds, and a client rightly repeats a read that it does not answer.
+  const preparations: Promise<void>[] = [];
+
   it.concurrent.each(Object.entries(clientCases))("%s", async (_, one) => {
     await using closing = new AsyncDisposableStack();
+    const prepared = Promise.withResolvers<void>();
+    preparations.push(prepared.promise);
+    closing.defer(prepared.resolve);
+    const prepare = async (sides: Sides): Promise<void> => {
+      await one.prepare?.(sides);
+      prepared.resolve();
+      await Promise.all(preparations);
+    };
     const [{ info }, wires] = [cluster.node("a"), [] as Wire[]];
     const grpcUrl = await openSlowLink(info.grpcUrl, wires, closing);
     const httpUrl = await openSlowLink(info.httpUrl, wires, closing);
-    await runCase(cluster, one, { near: info.grpcUrl, grpcUrl, httpUrl }, wires);
+    await runCase(cluster, { ...one, prepare }, { near: info.grpcUrl, grpcUrl, httpUrl }, wires);
   });
 
   it.concurrent("a backup", () => runOnOwnNode(backup, false));
