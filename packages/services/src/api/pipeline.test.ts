@@ -69,7 +69,7 @@ describe("Pipeline", () => {
   });
 
   const { Write, CompareAndSet, Txn, TxnOnce } = KV;
-  const writes = { write, Write, CompareAndSet, Txn, TxnOnce, Put: Lease.Put, PutOnce: Lease.PutOnce };
+  const writes = { write, Write, CompareAndSet, Txn, TxnOnce, PutOnce: Lease.PutOnce };
   it.each(Object.entries(writes))("advises a safe retry for %s, whose request can carry one", async (_, rules) => {
     const { node, pipeline, run, operation, call } = setUp();
     run.mockRejectedValue(new ServiceError("OUTCOME_UNKNOWN", `no quorum; ${unknownOutcomeAdvice}`, {}, "unknown"));

@@ -55,7 +55,6 @@ export const Lease: Service<"Lease"> = {
   TimeToLive: timeToLive,
   List: list,
   Put: {
-    allowsSafeRetry: true,
     permission: ({ key, value }) => put.permission({ key, value }),
     cost: keyWriteCost,
     run: (context, request, call) => put.run(context, parseLeasedPut(request), call),
