@@ -288,8 +288,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
-        from: "rest.length > 0 && !host.isFull;",
-        to: "rest.length > 0;",
+        from: "rest.length > 0 && !host.isFull)",
+        to: "rest.length > 0)",
       },
     ],
     killer: byTest(
