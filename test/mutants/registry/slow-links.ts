@@ -36,6 +36,20 @@ export const slowLinks: readonly Mutant[] = [
     killer: byTest(tests, "allows for the upload"),
   },
   {
+    name: "read-copy-shares-the-link",
+    rule: "R87",
+    breaks: "a read that was copied to a new connection receives its large response twice",
+    rewrites: [{ file: `${folder}/session.ts`, from: "arriving: () => this.withdrawHedge?.(),", to: "" }],
+    killer: byTest(tests, "copy on a new connection"),
+  },
+  {
+    name: "read-copy-ends-with-a-write",
+    rule: "R87",
+    breaks: "the session with the copy of a read is cancelled although it has a write",
+    rewrites: [{ file: `${folder}/session.ts`, from: "(id) => id > lastId", to: "() => false" }],
+    killer: byTest(tests, "copy on a new connection"),
+  },
+  {
     name: "keepalive-ignores-queued-data",
     rule: "R87",
     breaks: "a node closes a connection whose ping waits behind a large response",

@@ -313,7 +313,8 @@ export class Endpoint {
     this.connection = next;
     this.session = undefined;
     this.resetNodeState();
-    session?.hedgeReads(this.getOrOpenSession(next));
+    // Only closing a connection discards what the node's socket has already taken.
+    session?.hedgeReads(this.getOrOpenSession(next), () => next.retire());
     session?.close();
     old?.retire();
   }

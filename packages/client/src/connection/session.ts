@@ -70,6 +70,7 @@ export class Session {
   private lastMessageAt: number = Number.NEGATIVE_INFINITY;
   private timer: Timer | undefined;
   private livenessTimer: Timer | undefined;
+  private withdrawHedge: (() => void) | undefined;
   private wakeAt: number = Number.POSITIVE_INFINITY;
 
   constructor(platform: Platform, connection: Connection, events: SessionEvents, metadata?: CallMetadata) {
@@ -79,6 +80,7 @@ export class Session {
     this.connection = connection;
     this.events = events;
     const streamEvents: CallEvents = {
+      arriving: () => this.withdrawHedge?.(),
       message: (bytes) => this.receive(bytes),
       drained: () => {
         this.blocked = false;
@@ -134,8 +136,11 @@ export class Session {
     this.stream.cancel();
   }
 
-  /** Sends the pending reads on another session as well. The first response wins. */
-  hedgeReads(other: Session): void {
+  /**
+   * Sends the pending reads on a new session as well. The first response wins. If a large one begins to arrive here, its
+   * copy would take half of the link (R87), so the other session ends unless it has further calls.
+   */
+  hedgeReads(other: Session, onWithdrawn: () => void): void {
     const time = this.platform.now();
     for (const call of this.calls.values()) {
       if (call.kind !== "read" || call.deadline <= time) continue;
@@ -149,6 +154,14 @@ export class Session {
         call.deadlineMax - time,
       );
     }
+    const lastId = other.nextId - 1;
+    this.withdrawHedge = () => {
+      this.withdrawHedge = undefined;
+      if (other.calls.size === 0 || other.calls.keys().some((id) => id > lastId)) return;
+      other.close();
+      other.stopAll();
+      onWithdrawn();
+    };
   }
 
   /** Stops accepting calls, and ends the stream once the pending calls have completed. */

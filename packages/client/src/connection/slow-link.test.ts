@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos/calls";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { readAttemptMs, silenceMs, sweepMs } from "../limits.ts";
+import { pingAfterMs, pingTimeoutMs, readAttemptMs, silenceMs, sweepMs } from "../limits.ts";
 import { nodeTimeoutMs } from "./call.ts";
 import { Endpoint } from "./endpoint.ts";
 import type { Connection } from "./transport.ts";
@@ -85,4 +85,24 @@ it("R87: a node is avoided for a pending write only after its transfer has stopp
   connection.ping = ((onAlive: () => void) => onAlive()) as () => void;
   await vi.advanceTimersByTimeAsync(silenceMs + sweepMs);
   expect(endpoint.avoidUntil).toBeGreaterThan(performance.now());
+});
+
+it.each([
+  { hasWrite: false, closes: 1 },
+  { hasWrite: true, closes: 0 },
+])("R87: a read's copy on a new connection ends when the first response arrives: %j", async ({ hasWrite, closes }) => {
+  const { endpoint, connection, connect } = await openBusyEndpoint();
+  const [cancel, retire] = [vi.fn<() => void>(), vi.fn<() => void>()];
+  const stream = connection.call();
+  const next = { ...connection, isTransferring: false, call: () => ({ ...stream, cancel }), retire };
+  connect.mockReturnValue({ ready: Promise.resolve(next), cancel() {} });
+  connection.isTransferring = false;
+  const call = vi.spyOn(connection as Connection, "call");
+  void endpoint.runOperation({ kind: "get", key: "k" }, "read", readAttemptMs, signal, timeoutMs);
+  await vi.advanceTimersByTimeAsync(pingAfterMs + pingTimeoutMs + 1);
+  expect(connect).toHaveBeenCalledTimes(2);
+  const write = { kind: "delete", key: "k", ifRevision: undefined } as const;
+  if (hasWrite) void endpoint.runOperation(write, "write", timeoutMs, signal);
+  call.mock.lastCall![2].arriving?.(16_384);
+  expect([cancel.mock.calls.length, retire.mock.calls.length]).toEqual([closes, closes]);
 });
