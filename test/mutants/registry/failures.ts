@@ -56,7 +56,7 @@ export const failures: readonly Mutant[] = [
     name: "retry-without-user",
     rule: "R35",
     breaks: "retried work runs without the permissions of any user",
-    rewrites: [{ file: resolve, from: "by !== undefined && { by }", to: "by === null && { by }" }],
+    rewrites: [{ file: resolve, from: "work, code), by })", to: "work, code), by: undefined })" }],
     killer: byTest(test, "keeps the permissions of the user who started it"),
   },
   {

@@ -299,7 +299,7 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/actors/transitions/commands.ts",
-        from: "unlessAlarmDue(change, dueBy)",
+        from: "unlessAlarmDue(change, dueBy ?? undefined)",
         to: "unlessAlarmDue(change, undefined)",
       },
     ],

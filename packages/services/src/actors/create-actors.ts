@@ -7,7 +7,6 @@ import { type CommandHandlers, peerProtocol } from "../store/base/commands.ts";
 import { type Logger, localIndex, phaseLatencyMs } from "../store/base/context.ts";
 import { machinePrefix } from "../store/base/instance-register.ts";
 import { type Layer, type LayerIndexer, type LocalNode, startupEntry } from "../store/base/layer.ts";
-import type { TaskErrors } from "../store/base/task-errors.ts";
 import type { StoreServices } from "../store/create-store.ts";
 import { isTrackedInMemory } from "../store/leases/content.ts";
 import { rankOf } from "../store/leases/lease.ts";
@@ -25,20 +24,22 @@ import { logReplacements } from "./effects/samples.ts";
 import { expireAttempts } from "./effects/results.ts";
 import { failurePrefix } from "./failures/content.ts";
 import { FailureIndex, failureEntries } from "./failures/failure-index.ts";
+import { OrphanCollector } from "./failures/orphans.ts";
 import { deleteStateCommands } from "./instances/delete-state.ts";
 import { MessageDispatcher } from "./messages/dispatcher.ts";
 import { messageEntries } from "./messages/route-loader.ts";
+import { ClockRecovery } from "./repair/clock-recovery.ts";
 import { conditionEntries } from "./repair/condition-index.ts";
 import { transitionCommands } from "./transitions/commands.ts";
+import type { MachineContext } from "./transitions/context.ts";
 import { CrashLog } from "./transitions/crash-log.ts";
 import { FailureLog } from "./transitions/failure-log.ts";
 import { finalResultCountdown } from "./transitions/final-result.ts";
 import type { Machines, TransitionHost } from "./transitions/hosted-machine.ts";
 import { remainingRolloutMs } from "./transitions/internal-call.ts";
 import type { MachineCode, MachineSource } from "./transitions/machine-code.ts";
-import { parseTag, withHistory } from "./transitions/tag.ts";
+import { parseTag, unlessStateless, withHistory } from "./transitions/tag.ts";
 import { WorkCounters } from "./transitions/work-counters.ts";
-import { Upkeep } from "./upkeep.ts";
 
 /** The settings of the actors. */
 export interface ActorOptions {
@@ -56,20 +57,19 @@ export interface ActorOptions {
   readonly failureLog?: FailureLog;
 }
 
+type SharedServices =
+  "machines" | "code" | "isSoleCode" | "recordsHistory" | "failureLog" | "crashLog" | "workCounters";
+
 /** The services that run state machines and their pending work. */
-export interface ActorServices extends Pick<ActorOptions, "isSoleCode" | "recordsHistory"> {
-  readonly machines: Machines;
-  /** Replaces `machines` in a reload. */
-  readonly code: MachineCode;
+export interface ActorServices extends Pick<MachineContext, SharedServices> {
   readonly deployment: DeploymentFollower;
   readonly alarms: AlarmScheduler;
   readonly messages: MessageDispatcher;
   readonly effects: EffectIndex;
   readonly failureIndex: FailureIndex;
-  readonly failureLog: FailureLog;
-  readonly crashLog: CrashLog;
-  readonly workCounters: WorkCounters;
-  readonly upkeep: Upkeep;
+
+  readonly clockRecovery: ClockRecovery;
+  readonly orphans: OrphanCollector;
 }
 
 type ActorContext = StoreServices & ClusterServices & ActorServices;
@@ -80,16 +80,17 @@ export type ActorLayer = Layer<ActorServices, ActorContext>;
 /** Assembles the actors: instances of state machines, their alarms, messages and effects, and deployments. */
 export function createActors(
   { base, attached }: LocalNode,
-  { access, leaseExpiry, valueBytesMax, role, relay }: StoreServices & ClusterServices,
+  below: StoreServices & ClusterServices,
   options: ActorOptions,
   code: MachineCode,
 ): ActorLayer {
   const { clock, random, log } = base;
+  const { access, leaseExpiry, valueBytesMax, role, relay } = below;
   const { isSoleCode, recordsHistory } = options;
   const { machines } = code;
   const workCounters = new WorkCounters();
   const deployment = new DeploymentFollower({ ...base, code, role, relay, access }, options.deployment);
-  const services: ActorServices = {
+  const core = {
     machines,
     code,
     isSoleCode,
@@ -102,9 +103,12 @@ export function createActors(
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     crashLog: new CrashLog(),
     workCounters,
-    upkeep: new Upkeep(),
   };
-  const { alarms, messages, effects, upkeep } = services;
+  const context = withCaller({ ...below, ...core }, system);
+  const clockRecovery = new ClockRecovery(context, () => rankOf(context, "") !== undefined);
+  const orphans = new OrphanCollector(context, (register) => rankOf(context, register));
+  const services: ActorServices = { ...core, clockRecovery, orphans };
+  const { alarms, messages, effects } = services;
   return {
     services,
     commands: actorCommands(machines, { ...base, machines, recordsHistory, valueBytesMax }),
@@ -122,7 +126,7 @@ export function createActors(
     },
     start: (node) => startSchedulers(withCaller(node, system)),
     stop() {
-      for (const service of [deployment, code, alarms, messages, effects, upkeep]) service.stop();
+      for (const service of [deployment, code, alarms, messages, effects, clockRecovery, orphans]) service.stop();
     },
   };
 }
@@ -133,7 +137,7 @@ export function actorCommands(machines: Machines, host?: TransitionHost): Comman
 }
 
 function notifyOfInstance(
-  { messages, effects, upkeep }: ActorServices,
+  { messages, effects, clockRecovery, orphans }: ActorServices,
   log: Logger,
   key: string,
   current: Current | undefined,
@@ -142,7 +146,8 @@ function notifyOfInstance(
   try {
     messages.stored(key, current, isOwn);
     effects.stored(key, current, isOwn);
-    upkeep.stored(key, current);
+    clockRecovery.stored(key, current);
+    if (unlessStateless(current) === undefined) orphans.onDeleted(key);
   } catch (error) {
     // Stored metadata may be malformed. Throwing would stop every voter, at every start.
     log.error({ err: error, register: key }, "ignored the pending work of an instance with malformed metadata");
@@ -152,9 +157,10 @@ function notifyOfInstance(
 /** Starts the schedulers that fire alarms, deliver messages and time out effects while this node is a member. */
 function startSchedulers(node: ActorContext & AuthContext): void {
   node.code.onActivated = () => resumeAfterReload(node);
-  node.messages.begin(node, () => rankOf(node, "messages"), node.taskErrors);
-  node.effects.begin(createEffectTasks(node, node.taskErrors));
-  node.upkeep.begin(node, (register) => rankOf(node, register));
+  node.messages.begin(node, () => rankOf(node, "messages"));
+  node.effects.begin(createEffectTasks(node));
+  node.clockRecovery.start();
+  node.orphans.start();
   node.alarms.begin({
     index: localIndex(node),
     // Without code, as just after a start, the node could only postpone the overdue alarms, which loses their order.
@@ -164,7 +170,8 @@ function startSchedulers(node: ActorContext & AuthContext): void {
     hasSeveralMachines: () => node.machines.size > 1,
     load: (register) => node.gate.sizes.load(register),
     fire: (register, alarm, bytes) => {
-      node.upkeep.sampleTime();
+      // A wrong time must be noticed however briefly it lasts.
+      node.clockRecovery.sample();
       const firing = node.gate.runMeasured("machines", bytes, undefined, () => fireAlarm(node, register, alarm));
       return node.taskErrors.observe("fire an alarm", firing, { register });
     },
@@ -188,7 +195,8 @@ function resumeAfterReload(node: ActorContext): () => void {
 }
 
 /** The background work that a node does for its pending effects. */
-function createEffectTasks(node: EffectContext, errors: TaskErrors): EffectTasks {
+function createEffectTasks(node: EffectContext): EffectTasks {
+  const { taskErrors: errors } = node;
   return {
     index: localIndex(node),
     rankOf: (register) => rankOf(node, register),

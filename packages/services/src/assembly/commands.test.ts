@@ -96,6 +96,6 @@ describe("a forwarded command", () => {
   it("is declined if its kind is unknown, and throws if it is malformed", () => {
     expect(run(Uint8Array.of(99))).toBeUndefined();
     expect(run(Uint8Array.of())).toBeUndefined();
-    expect(() => run(Uint8Array.of(7, 0xff))).toThrow();
+    expect(() => run(Uint8Array.of(9, 0xff))).toThrow();
   });
 });

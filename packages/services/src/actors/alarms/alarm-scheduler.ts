@@ -1,10 +1,11 @@
 import { BoundedMap, fnv1a } from "@quorate/primitives";
-import type { Clock, Current, IndexItem, LocalIndex } from "@quorate/replica";
+import type { Current, IndexItem, LocalIndex } from "@quorate/replica";
 import { DueQueue } from "../../store/base/due-queue.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import { registerBytes } from "../../store/admission/sizes.ts";
 import { type SchedulerOptions, failureRetryMs } from "../../store/base/scheduler.ts";
-import { type NamedAlarm, type Tag, activeWorkOf, parseActiveWork } from "../transitions/tag.ts";
+import { alarmsInOrder, sortAlarms } from "../transitions/due-alarm.ts";
+import { type NamedAlarm, type Tag, activeWorkOf } from "../transitions/tag.ts";
 
 export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf" | "phaseMs"> {
   readonly index: Pick<LocalIndex, "openWindow" | "count">;
@@ -31,7 +32,7 @@ const waitingMax = 10_000;
 
 /** Returns the index entry for the next alarm of an instance. */
 export function alarmEntries(tag: Tag): readonly IndexItem[] {
-  const alarm = earliestAlarmOf(activeWorkOf(tag));
+  const [alarm] = sortAlarms(activeWorkOf(tag).alarms ?? {});
   // The data tells the scheduler when another alarm with the same due time has taken this one's place.
   return alarm === undefined
     ? []
@@ -42,28 +43,18 @@ export function alarmEntries(tag: Tag): readonly IndexItem[] {
  * Fires the alarms in the local store when they are due (R74). An alarm is read from its register only then. The
  * machines take turns (R47).
  */
-export class AlarmScheduler {
-  readonly #due: DueQueue;
+export class AlarmScheduler extends DueQueue {
   readonly #waiting = new BoundedMap<string, true>(waitingMax);
   #index: AlarmSchedulerOptions["index"] | undefined;
-
-  constructor(clock: Clock) {
-    this.#due = new DueQueue(clock);
-  }
 
   /** The number of instances in the local store that have a pending alarm. */
   get size(): number {
     return this.#index?.count(alarmQueue) ?? 0;
   }
 
-  /** For each machine with an alarm in memory, how long its earliest one has been due; 0 if it is not due. */
-  latenessMs(): ReadonlyMap<string, number> {
-    return this.#due.latenessMs();
-  }
-
   begin({ index, rankOf, phaseMs, time, load, fire, hasSeveralMachines }: AlarmSchedulerOptions): void {
     this.#index = index;
-    this.#due.start({
+    this.start({
       index,
       queue: alarmQueue,
       time,
@@ -81,7 +72,7 @@ export class AlarmScheduler {
       act: async ({ key, order }) => {
         // The state must not stay in memory while the alarm waits for its turn.
         const { alarm, bytes } = await load(key).then((current) => ({
-          alarm: earliestAlarmOf(parseActiveWork(current?.tag)),
+          alarm: alarmsInOrder(current?.tag)[0],
           bytes: registerBytes(current),
         }));
         // The register may be newer than its entry, and its alarm not due yet.
@@ -89,15 +80,6 @@ export class AlarmScheduler {
         return await fire(key, alarm, bytes).catch(() => failureRetryMs);
       },
     });
-  }
-
-  stop(): void {
-    this.#due.stop();
-  }
-
-  /** Retries the overdue alarms immediately, for example because the state machine code has changed. */
-  retryNow(): void {
-    this.#due.retryNow();
   }
 
   /** Whether the last firing of the instance's alarms left one that must be retried. */
@@ -110,12 +92,4 @@ export class AlarmScheduler {
     if (isWaiting) this.#waiting.set(register, true);
     else this.#waiting.delete(register);
   }
-}
-
-function earliestAlarmOf({ alarms = {} }: Pick<Tag, "alarms">): NamedAlarm | undefined {
-  let next: NamedAlarm | undefined;
-  for (const [name, alarm] of Object.entries(alarms)) {
-    if (next === undefined || alarm.at < next.at) next = { name, ...alarm };
-  }
-  return next;
 }

@@ -113,16 +113,14 @@ const firings = new WeakMap<Replica, Map<string, Promise<number | undefined>>>()
 
 function startOrJoinFiring(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
   const all = firings.getOrInsertComputed(node.replica(), () => new Map());
-  const firing =
-    all.get(register) ??
+  return all.getOrInsertComputed(register, () =>
     fireAlarm(node, register, alarm)
       .catch((error: unknown) => {
         // Only the outcome of the alarm is unknown: the caller's operation has not run.
         throw error instanceof OperationError && error.outcome === "unknown" ? alarmTimeoutError() : error;
       })
-      .finally(() => all.delete(register));
-  all.set(register, firing);
-  return firing;
+      .finally(() => all.delete(register)),
+  );
 }
 
 function alarmTimeoutError(): ServiceError {

@@ -66,19 +66,21 @@ export async function releasePermit(
   if (limiter !== undefined) await reportToLimiter(node, limiter, { ended: [claim] }, deadline);
 }
 
+/** What a poll reports of its worker's claims. */
+export interface RunningClaims {
+  /** The registers of the instances on which the worker has claims, by claim. */
+  readonly running: ReadonlyMap<string, string>;
+  /** The claims in `running` whose handlers have not started yet. */
+  readonly preparing?: ReadonlySet<string>;
+  /** Increases with each poll of the worker; 0 if the worker does not number its polls. */
+  readonly sequence: number;
+}
+
 /** Updates a worker's permits from its poll: claims in `running` have started unless `preparing`, and others have ended. */
 export async function reconcilePermits(
   node: EffectContext,
   worker: string,
-  {
-    running,
-    preparing,
-    sequence,
-  }: {
-    readonly running: ReadonlyMap<string, string>;
-    readonly preparing?: ReadonlySet<string>;
-    readonly sequence: number;
-  },
+  { running, preparing, sequence }: RunningClaims,
   deadline: number,
 ): Promise<void> {
   const { limiters } = node.effects;

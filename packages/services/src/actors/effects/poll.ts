@@ -9,14 +9,14 @@ import { type ClaimedEffect, suspectSuffix } from "./attempts.ts";
 import { claimOffers, inputBytesMax, releaseClaims, releaseUnsent } from "./claims.ts";
 import type { EffectContext } from "./context.ts";
 import type { LocalWorker, Receiver, WorkerLease } from "./local-workers.ts";
-import { reconcilePermits } from "./permits.ts";
+import { type RunningClaims, reconcilePermits } from "./permits.ts";
 import type { ReadyQueue } from "./ready-queues.ts";
 import { admitAndReadEffects } from "./store.ts";
 import type { WaitingPoll } from "./waiting-polls.ts";
 import { renewWorkerLease } from "./worker-lease.ts";
 
 /** A validated request of a worker. */
-export interface Poll {
+export interface Poll extends RunningClaims {
   readonly machine: string;
   readonly types: readonly string[];
   readonly limit: number;
@@ -26,14 +26,8 @@ export interface Poll {
   readonly until: number;
   /** Undefined if the worker's claims last until their timeout. */
   readonly lease: WorkerLease | undefined;
-  /** The registers of the instances on which the worker has claims, by claim. */
-  readonly running: ReadonlyMap<string, string>;
   /** The claims in `running` whose handlers have finished, so that there is nothing to cancel. */
   readonly finished?: ReadonlySet<string>;
-  /** The claims in `running` whose handlers have not started yet. */
-  readonly preparing?: ReadonlySet<string>;
-  /** Increases with each poll of the worker; 0 if the worker does not number its polls. */
-  readonly sequence: number;
   readonly signal?: AbortSignal | undefined;
   /** Whether the caller has disconnected. */
   readonly isClosed?: () => boolean;
@@ -218,7 +212,7 @@ async function releaseUnreportedClaims(
   progress: Progress,
 ): Promise<void> {
   const { key } = receiver.lease;
-  const releases = [...node.effects.claimedBy(key)].flatMap((register) => {
+  const releases = [...node.effects.running.claimedBy(key)].flatMap((register) => {
     const unreported = node.effects
       .claimsOn(register)
       .filter((claim) => workerKeyOf(claim) === key && !request.running.has(claim) && !unsent.has(claim));

@@ -1,3 +1,4 @@
+import { Timer } from "@quorate/primitives";
 import type { Clock, IndexEntry, LocalIndex } from "@quorate/replica";
 import {
   type GroupHead,
@@ -30,7 +31,7 @@ interface Progress {
   isFirstPass: boolean;
   /** The pass pauses until this time. */
   resumesAtMs: number;
-  hasTimer: boolean;
+  timer?: Timer;
 }
 
 const concurrentReadsMax = 8;
@@ -55,7 +56,7 @@ export class QueueLoader {
 
   /** Starts the reads that a queue needs, unless they are running. */
   load(queue: ReadyQueue): void {
-    const initial = (): Progress => ({ isFirstRun: true, isFirstPass: true, resumesAtMs: 0, hasTimer: false });
+    const initial = (): Progress => ({ isFirstRun: true, isFirstPass: true, resumesAtMs: 0 });
     const progress = this.#progress.getOrInsertComputed(queue, initial);
     // The caller may be in the middle of changing the queue.
     progress.running ??= Promise.resolve().then(() => this.#run(queue, progress));
@@ -73,7 +74,7 @@ export class QueueLoader {
     try {
       while (!this.#isStopped && !queue.isDropped) {
         const mayScan = this.#placeNextSubqueue(queue, progress) && this.#mayContinuePass(queue, progress);
-        const subqueues = take(queue.subqueuesToRead, concurrentReadsMax);
+        const subqueues = queue.subqueuesToRead.values().take(concurrentReadsMax).toArray();
         if (subqueues.length === 0 && !mayScan) break;
         const reads = subqueues.map((subqueue) => this.#readSubqueue(subqueue, progress));
         const results = await Promise.allSettled(mayScan ? [...reads, this.#findSubqueues(queue, progress)] : reads);
@@ -113,12 +114,11 @@ export class QueueLoader {
 
   /** Without a waiting poll the reads stop, and the next poll starts them again. */
   #resumeAfter(queue: ReadyQueue, progress: Progress, delayMs: number): void {
-    if (progress.hasTimer || this.#isStopped) return;
-    progress.hasTimer = true;
-    this.#options.clock.after(Math.ceil(delayMs), () => {
-      progress.hasTimer = false;
+    if (this.#isStopped) return;
+    progress.timer ??= new Timer(this.#options.clock, () => {
       if (queue.waiters.size > 0) this.load(queue);
     });
+    progress.timer.start(Math.ceil(delayMs));
   }
 
   /** Continues the pass for a few subqueues. */
@@ -161,11 +161,4 @@ export class QueueLoader {
     if (progress.isFirstPass) return;
     progress.resumesAtMs = Math.max(progress.resumesAtMs, this.#options.clock.now()) + pauseMsPerEntry * entries;
   }
-}
-
-/** Returns the first `count` items, without visiting the rest. */
-function take<Item>(items: Iterable<Item>, count: number): Item[] {
-  const taken: Item[] = [];
-  if (count > 0) for (const item of items) if (taken.push(item) >= count) break;
-  return taken;
 }

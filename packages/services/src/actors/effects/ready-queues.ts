@@ -1,4 +1,4 @@
-import { MultiMap } from "@quorate/primitives";
+import { MultiMap, Timer } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { Rights } from "../../store/auth/rights.ts";
 import { ServiceError } from "../../store/base/error.ts";
@@ -44,8 +44,8 @@ export interface ReadyQueue extends WorkerScope {
   /** The waiting polls, in order of arrival. */
   readonly waiters: Set<() => void>;
   usedAtMs: number;
-  wakesAtMs: number;
-  cancelTimer: () => void;
+  /** Wakes the first waiting poll when the first entry becomes ready. */
+  readonly timer: Timer;
 }
 
 /** A queue that no poll has used for this long is dropped. It exceeds the longest poll. */
@@ -247,16 +247,10 @@ export class ReadyQueues {
     const [wake] = queue.waiters;
     const atMs = queue.heap.first?.priority ?? Number.POSITIVE_INFINITY;
     const now = this.#clock.now();
-    if (wake !== undefined && atMs >= queue.wakesAtMs && atMs > now) return;
-    queue.cancelTimer();
-    queue.wakesAtMs = Number.POSITIVE_INFINITY;
-    if (wake === undefined) return;
-    if (atMs <= now) return wake();
-    queue.wakesAtMs = atMs;
-    queue.cancelTimer = this.#clock.after(Math.ceil(Math.min(atMs - now, unusedMs)), () => {
-      queue.wakesAtMs = Number.POSITIVE_INFINITY;
-      this.dispatch(queue);
-    });
+    if (wake === undefined || atMs <= now) {
+      queue.timer.cancel();
+      wake?.();
+    } else if (Number.isFinite(atMs)) queue.timer.fireBy(now + Math.ceil(Math.min(atMs - now, unusedMs)));
   }
 
   #queuesOf({ topic }: Pick<Offer, "topic">): Iterable<ReadyQueue> {
@@ -366,8 +360,7 @@ export class ReadyQueues {
       isDropped: false,
       waiters: new Set(),
       usedAtMs: 0,
-      wakesAtMs: Number.POSITIVE_INFINITY,
-      cancelTimer: () => {},
+      timer: new Timer(this.#clock, () => this.dispatch(queue)),
     };
     this.#startQueue(queue);
     this.#queues.set(topic, (this.#queues.get(topic) ?? new Map<string, ReadyQueue>()).set(scope, queue));

@@ -1,5 +1,5 @@
 import { type HistoryOptions, type Rejection, checkEffectTiming } from "@quorate/machine";
-import { instanceRegister, machinePrefix } from "../../store/base/instance-register.ts";
+import { type InstanceName, instanceRegister, machinePrefix } from "../../store/base/instance-register.ts";
 import { markedValuesOf, markWork } from "../history/copies.ts";
 import { invalidWorkOf } from "../transitions/invalid-work.ts";
 import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/tag.ts";
@@ -20,9 +20,7 @@ export const failurePrefix = "failure/";
 export const failureIdBytesMax = 1_700;
 
 /** The parts of the name of a failure's register. */
-export interface FailureLocation {
-  readonly machine: string;
-  readonly id: string;
+export interface FailureLocation extends InstanceName {
   readonly kind: WorkKind;
   /** The register of the failure. */
   readonly register: string;
@@ -125,11 +123,10 @@ export function failedWorkOf(message: PendingMessage): FailedWork {
   const invalid = invalidWorkOf(message);
   if (invalid?.isEffect !== true) return { kind: "message", message };
   const [{ name, type, input }, { key, at, code, by }] = [invalid, message];
-  const optional = { ...(input !== undefined && { input }), ...(by !== undefined && { by }) };
   const effect = { ...checkEffectTiming({}, name), name, id: `e${key}`, type: type ?? "unknown", attempt: 0, at, code };
   return {
     kind: "effect",
-    effect: markWork({ ...effect, ...optional }, markedValuesOf(message)),
+    effect: markWork({ ...effect, ...(input !== undefined && { input }), by }, markedValuesOf(message)),
     result: type === undefined ? message : undefined,
   };
 }

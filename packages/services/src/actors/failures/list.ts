@@ -1,5 +1,5 @@
 import { compareKeys, keyAfter, withPrefix } from "@quorate/replica/internal";
-import type { Rights } from "../../store/auth/rights.ts";
+import { type Rights, normalizeSpans } from "../../store/auth/rights.ts";
 import { keyBytesMax } from "../../store/base/context.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
@@ -111,12 +111,7 @@ function prefixesToScan(rights: Rights, { machine, id, kind }: FailureQuery): re
   const prefixes = rights
     .within("read", machine === "" ? machinePrefix : instancePrefix(machine))
     .map(({ on, isPrefix }) => `${failurePrefix}${on.slice(machinePrefix.length)}${isPrefix ? "" : "/"}`);
-  const disjoint: string[] = [];
-  for (const prefix of prefixes.toSorted(compareKeys)) {
-    const last = disjoint.at(-1);
-    if (last === undefined || !prefix.startsWith(last)) disjoint.push(prefix);
-  }
-  return disjoint;
+  return normalizeSpans(prefixes.map((on) => ({ on, isPrefix: true }))).map(({ on }) => on);
 }
 
 function checkQuery({ machine, id, kind, after, limit }: FailureQuery): void {

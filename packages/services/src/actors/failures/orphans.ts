@@ -3,7 +3,6 @@ import type { Contents, Current, Resolution } from "@quorate/replica";
 import { phaseLatencyMs, requestDeadline } from "../../store/base/context.ts";
 import { IndexSweep } from "../../store/base/index-sweep.ts";
 import { Scheduler } from "../../store/base/scheduler.ts";
-import type { TaskErrors } from "../../store/base/task-errors.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { parseTag, unlessStateless } from "../transitions/tag.ts";
 import { type StoredFailure, decodeFailure, failureBytesMax, parseFailureRegister } from "./content.ts";
@@ -46,16 +45,13 @@ const concurrency = 8;
 
 /** Deletes the failed alarms and effects of deleted instances in the background (R35). */
 export class OrphanCollector {
-  readonly #node: MachineContext & { readonly taskErrors: TaskErrors };
+  readonly #node: MachineContext;
   readonly #deleted: Scheduler;
   readonly #sweep: IndexSweep;
   readonly #timer: Timer;
 
   /** `rankOf` is undefined while this node is not a voter. */
-  constructor(
-    node: MachineContext & { readonly taskErrors: TaskErrors },
-    rankOf: (register: string) => number | undefined,
-  ) {
+  constructor(node: MachineContext, rankOf: (register: string) => number | undefined) {
     this.#node = node;
     this.#deleted = new Scheduler(node.clock);
     this.#deleted.start({
@@ -76,6 +72,9 @@ export class OrphanCollector {
       if (node.failureIndex.hasOwned) this.#sweep.request(0);
       this.#timer.start(sweepMs);
     });
+  }
+
+  start(): void {
     this.#timer.start(sweepMs);
     this.#sweep.request(firstSweepMs);
   }

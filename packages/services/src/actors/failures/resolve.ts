@@ -92,10 +92,7 @@ export async function retryFailure(
   const retry: Retry = {
     at: clusterTime(node),
     key: randomId(node.random, 12),
-    origin: ({ code }) => ({
-      code: refreshCodeStamp(node, machine, work, code),
-      ...(by !== undefined && { by }),
-    }),
+    origin: ({ code }) => ({ code: refreshCodeStamp(node, machine, work, code), by }),
   };
   const transform = (contents: Contents): Resolution<boolean | ServiceError> => {
     const failure = decodeMatchingFailure(contents.get(register), nonce);
@@ -108,7 +105,7 @@ export async function retryFailure(
     // a limit could never be retried.
     const counted = withWork({ ...parseTag(current?.tag), owner: undefined }, failure.work, {
       ...retry,
-      origin: () => ({ code: "" }),
+      origin: () => ({ code: "", by: undefined }),
     });
     const excess =
       failure.work.kind === "alarm"
@@ -187,17 +184,17 @@ function alarmToRetry(failed: NamedAlarm): NamedAlarm {
 }
 
 function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
-  const withMessage = (earlier: PendingMessage): Tag => {
-    const { by: _, ...message } = earlier;
-    return { ...tag, outbox: [...(tag.outbox ?? []), { ...message, ...origin(message), at, key }] };
-  };
-  if (work.kind === "message") return withMessage(work.message);
   if (work.kind === "alarm") {
-    const { name, by: _, ...alarm } = alarmToRetry(work.alarm);
+    const { name, ...alarm } = alarmToRetry(work.alarm);
     return { ...tag, alarms: { ...tag.alarms, [name]: { ...alarm, ...origin(alarm), at, set: key } } };
   }
+  const withMessage = (message: PendingMessage): Tag => ({
+    ...tag,
+    outbox: [...(tag.outbox ?? []), { ...message, ...origin(message), at, key }],
+  });
+  if (work.kind === "message") return withMessage(work.message);
   if (work.result !== undefined) return withMessage(work.result);
-  const { by: _by, claim: _claim, error: _error, ...effect } = work.effect;
+  const { claim: _claim, error: _error, ...effect } = work.effect;
   return { ...tag, effects: [...(tag.effects ?? []), { ...effect, ...origin(effect), at, attempt: 0 }] };
 }
 

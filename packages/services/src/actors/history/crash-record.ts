@@ -1,4 +1,5 @@
 import type { HistoryCrash } from "@quorate/machine";
+import { decodeJson, encodeJson } from "../../store/base/commands.ts";
 import { type ReadOptions, type StoredCall, decodeCall, parseField, redactCall } from "./call.ts";
 import { copiesIn } from "./copies.ts";
 import { type Redaction, erasesSecret, redactText } from "./redact.ts";
@@ -47,14 +48,14 @@ export function fitCrash(crash: StoredCrash, bytesMax: number): StoredCrash {
     { ...crash, before: undefined, stack: undefined },
     withoutInput,
   ];
-  return forms.find((each) => encode([each]).length <= bytesMax) ?? { ...withoutInput, stack: undefined };
+  return forms.find((each) => encodeJson([each]).length <= bytesMax) ?? { ...withoutInput, stack: undefined };
 }
 
 /** Appends a crash, and drops the oldest ones that exceed the limits. */
 export function appendCrash(payload: Uint8Array | undefined, crash: StoredCrash, bytesMax: number): Uint8Array {
   const crashes = [...parse(payload), crash].slice(-crashesMax);
-  while (crashes.length > 1 && encode(crashes).length > bytesMax) crashes.shift();
-  return encode(crashes);
+  while (crashes.length > 1 && encodeJson(crashes).length > bytesMax) crashes.shift();
+  return encodeJson(crashes);
 }
 
 /** Omits the crashes of other incarnations of the instance. */
@@ -71,10 +72,6 @@ export function decodeCrashes(
     });
 }
 
-function encode(crashes: readonly StoredCrash[]): Uint8Array {
-  return Buffer.from(JSON.stringify(crashes));
-}
-
 function parse(payload: Uint8Array | undefined): readonly StoredCrash[] {
-  return payload === undefined ? [] : (JSON.parse(Buffer.from(payload).toString()) as StoredCrash[]);
+  return payload === undefined ? [] : decodeJson(payload);
 }

@@ -49,7 +49,7 @@ function indexItems(text: string, start: number, end: number): ReadonlyMap<strin
   const positions = new Map<string, number>();
   for (let at = start; at < end;) {
     const item = text.slice(at, endOfItem(text, at));
-    if (!positions.has(item)) positions.set(item, at);
+    positions.getOrInsert(item, at);
     at += item.length;
   }
   return positions;

@@ -3,7 +3,7 @@ import type { Current, ListedEntry } from "@quorate/replica";
 import { sampleTimeAndSeed } from "../../store/base/cluster-time.ts";
 import { keyBytesMax } from "../../store/base/context.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
-import { instancePrefix, instanceRegister } from "../../store/base/instance-register.ts";
+import { type InstanceName, instancePrefix, instanceRegister } from "../../store/base/instance-register.ts";
 import { parseJson } from "../../store/base/parse-json.ts";
 import { checkSize, checkText } from "../../store/kv/kv.ts";
 import { type Page, type PageQuery, listPage } from "../../store/kv/list.ts";
@@ -36,9 +36,7 @@ export interface MachineState {
   readonly version: number;
 }
 
-export interface Execution {
-  readonly machine: string;
-  readonly id: string;
+export interface Execution extends InstanceName {
   readonly transition: string;
   /** JSON; undefined for a transition without input. */
   readonly input: unknown;
@@ -172,11 +170,9 @@ export function registerOfInstance(machine: HostedMachine, id: string): string {
   return instanceRegister(machine.name, id);
 }
 
-export interface StateEntry {
+export interface StateEntry extends MachineState {
   readonly id: string;
-  readonly state: unknown;
   readonly revision: string;
-  readonly version: number;
   readonly tag: string | undefined;
 }
 

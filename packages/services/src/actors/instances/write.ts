@@ -1,3 +1,4 @@
+import type { InstanceName } from "../../store/base/instance-register.ts";
 import { type WriteOptions, runAsTransaction } from "../../store/idempotency/idempotency.ts";
 import type { TxnContext } from "../../store/txn/planning.ts";
 import { toDeleteCondition } from "../../store/writes/write.ts";
@@ -13,7 +14,7 @@ export interface InstanceWriteContext extends EffectContext, TxnContext {}
 /** Deletes the state of a machine instance. Resolves with 1 if it had one. */
 export async function removeState(
   node: InstanceWriteContext,
-  request: WriteOptions & { readonly machine: string; readonly id: string },
+  request: WriteOptions & InstanceName,
   deadline: number,
 ): Promise<number> {
   const { machine, id, idempotencyKey } = request;

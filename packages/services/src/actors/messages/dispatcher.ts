@@ -6,7 +6,6 @@ import { localIndex, phaseLatencyMs } from "../../store/base/context.ts";
 import { peerProtocol } from "../../store/base/commands.ts";
 import { registerBytes } from "../../store/admission/sizes.ts";
 import { Scheduler } from "../../store/base/scheduler.ts";
-import { TaskErrors } from "../../store/base/task-errors.ts";
 import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { outdatedRetryMs } from "../transitions/transition-result.ts";
@@ -69,7 +68,6 @@ export class MessageDispatcher {
    */
   readonly #receiving = new Map<string, Route>();
   #node: MachineContext | undefined;
-  #errors: TaskErrors | undefined;
   #loader: RouteLoader | undefined;
   #windowEntriesMax: number = Number.POSITIVE_INFINITY;
   #isVoter = (): boolean => false;
@@ -91,11 +89,10 @@ export class MessageDispatcher {
   }
 
   /** Starts delivering. `rank` returns this node's rank among the voters, or undefined while it is not a voter. */
-  begin(node: MachineContext, rank: () => number | undefined, errors: TaskErrors = new TaskErrors(node)): void {
+  begin(node: MachineContext, rank: () => number | undefined): void {
     const index = localIndex(node);
     this.#node = node;
-    this.#loader = new RouteLoader(this.#clock, this.#routes, index, errors);
-    this.#errors = errors;
+    this.#loader = new RouteLoader(this.#clock, this.#routes, index, node.taskErrors);
     this.#windowEntriesMax = index.windowEntriesMax;
     node.workCounters.countMessages = () => countMessages(index);
     this.#isVoter = () => rank() !== undefined;
@@ -305,7 +302,7 @@ export class MessageDispatcher {
   }
 
   #reportError({ sender, receiver }: Route, error: unknown): void {
-    this.#errors?.report("deliver a message", error, { sender, receiver });
+    this.#node?.taskErrors.report("deliver a message", error, { sender, receiver });
   }
 
   #backOff(route: Route): void {

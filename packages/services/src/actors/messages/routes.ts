@@ -122,7 +122,7 @@ export interface Confirmation {
  */
 export class Routes {
   readonly #events: RouteEvents;
-  readonly #bySender = new Map<string, Map<string, Route>>();
+  readonly #bySender = new MultiMap<string, Route>();
   readonly #byReceiver = new MultiMap<string, Route>();
   readonly #byName = new WeightedMap<string, Route>();
   #cachedBytes = 0;
@@ -152,7 +152,7 @@ export class Routes {
   /** The routes from and to a register. */
   *findByRegister(register: string): Iterable<Route> {
     yield* this.#byReceiver.get(register);
-    yield* this.#routesOfSender(register);
+    yield* this.#bySender.get(register);
   }
 
   /** Returns a number that is higher than all earlier ones. */
@@ -162,9 +162,9 @@ export class Routes {
 
   /** Replaces the routes of a sender with those in the local store. */
   stored(sender: string, outbox: readonly PendingMessage[], senderBytes: number, isOwn: boolean): void {
-    if (outbox.length === 0 && !this.#bySender.has(sender)) return;
+    if (outbox.length === 0 && this.#bySender.get(sender).size === 0) return;
     const groups = Map.groupBy(outbox, receiverOf);
-    for (const route of this.#routesOfSender(sender)) if (!groups.has(route.receiver)) this.#remove(route);
+    for (const route of this.#bySender.get(sender)) if (!groups.has(route.receiver)) this.#remove(route);
     for (const [receiver, messages] of groups) {
       if (this.#admits(sender, receiver, messages)) this.#store(sender, receiver, messages, senderBytes, isOwn);
     }
@@ -175,7 +175,7 @@ export class Routes {
     const groups = Map.groupBy(outbox, receiverOf);
     return receivers.flatMap((receiver) => {
       const messages = groups.get(receiver);
-      if (messages === undefined || this.#bySender.get(sender)?.has(receiver) === true) return [];
+      if (messages === undefined || this.findByName(routeName(sender, receiver)) !== undefined) return [];
       return [this.#store(sender, receiver, messages, senderBytes, false)];
     });
   }
@@ -195,7 +195,7 @@ export class Routes {
     { startedAt, delivered, isOwn }: Confirmation,
   ): void {
     const groups = Map.groupBy(outbox, receiverOf);
-    for (const route of this.#routesOfSender(sender)) {
+    for (const route of this.#bySender.get(sender)) {
       if (groups.has(route.receiver)) continue;
       const mayHaveNewer = route.storedAt > startedAt && !delivered.has(route.storedLast);
       if (!mayHaveNewer && route.confirmedAt < startedAt) this.#remove(route);
@@ -219,13 +219,9 @@ export class Routes {
     this.#cachedBytes += bytes;
   }
 
-  #routesOfSender(sender: string): Iterable<Route> {
-    return this.#bySender.get(sender)?.values() ?? [];
-  }
-
   #admits(sender: string, receiver: string, [first]: readonly PendingMessage[]): boolean {
-    if (this.#bySender.get(sender)?.has(receiver) === true) return true;
-    return this.#events.admits(routeName(sender, receiver), first as PendingMessage);
+    const name = routeName(sender, receiver);
+    return this.findByName(name) !== undefined || this.#events.admits(name, first as PendingMessage);
   }
 
   #store(sender: string, receiver: string, messages: readonly PendingMessage[], bytes: number, isOwn: boolean): Route {
@@ -237,7 +233,7 @@ export class Routes {
   }
 
   #update(sender: string, receiver: string, messages: readonly PendingMessage[], isOwn: boolean): Route {
-    const route = this.#bySender.get(sender)?.get(receiver) ?? this.#add(new Route(sender, receiver));
+    const route = this.findByName(routeName(sender, receiver)) ?? this.#add(new Route(sender, receiver));
     route.count = messages.length;
     const head = messages[0]?.key ?? "";
     if (head !== route.head) {
@@ -250,17 +246,14 @@ export class Routes {
   }
 
   #add(route: Route): Route {
-    const routes = this.#bySender.get(route.sender) ?? new Map<string, Route>();
-    this.#bySender.set(route.sender, routes.set(route.receiver, route));
+    this.#bySender.add(route.sender, route);
     this.#byReceiver.add(route.receiver, route);
     this.#byName.set(route.name, route);
     return route;
   }
 
   #remove(route: Route, isEvicted = false): void {
-    const routes = this.#bySender.get(route.sender);
-    routes?.delete(route.receiver);
-    if (routes?.size === 0) this.#bySender.delete(route.sender);
+    this.#bySender.delete(route.sender, route);
     this.#byReceiver.delete(route.receiver, route);
     this.#byName.delete(route.name);
     this.cacheMessages(route, []);

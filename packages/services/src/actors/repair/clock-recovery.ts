@@ -4,7 +4,6 @@ import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import { requestDeadline } from "../../store/base/context.ts";
 import { IndexSweep } from "../../store/base/index-sweep.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
-import type { TaskErrors } from "../../store/base/task-errors.ts";
 import { alarmQueue } from "../alarms/alarm-scheduler.ts";
 import { effectQueues } from "../effects/effect-entries.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -40,7 +39,7 @@ export class ClockRecovery {
   #behindSince: number | undefined;
   #hasSteppedBack = false;
 
-  constructor(node: MachineContext & { readonly taskErrors: TaskErrors }, isVoter: () => boolean) {
+  constructor(node: MachineContext, isVoter: () => boolean) {
     this.#node = node;
     this.#sweep = new IndexSweep(node, {
       queues: [alarmQueue, conditionQueue("retrying"), conditionQueue("paused"), effectQueues.deadlines],
@@ -54,6 +53,9 @@ export class ClockRecovery {
       this.sample();
       this.#timer.start(sampleMs);
     });
+  }
+
+  start(): void {
     this.#timer.start(sampleMs);
     this.#sweep.request(settleMs);
   }

@@ -1,12 +1,12 @@
 import { mapConcurrently } from "@quorate/primitives";
 import { invalidArgument } from "../../store/base/error.ts";
-import { instanceOf, instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
+import { type InstanceName, instanceOf, instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
 import { awaitLocalRead, localIndex } from "../../store/base/context.ts";
 import { checkText, quoteForMessage } from "../../store/kv/kv.ts";
 import { rootCauseOf } from "../effects/stacks.ts";
 import { type Page, checkPageLimit } from "../../store/kv/list.ts";
 import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failures/content.ts";
-import { listFailures } from "../failures/list.ts";
+import { type FailureQuery, listFailures } from "../failures/list.ts";
 import { requireMachine } from "../instances/execute.ts";
 import { listEffects } from "../instances/pending-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -20,16 +20,11 @@ import {
 } from "./condition-index.ts";
 
 /** An empty string, or a limit of 0, means that the field is not set. */
-export interface InstanceQuery {
+export interface InstanceQuery extends Omit<FailureQuery, "id" | "kind"> {
   readonly condition: string;
-  readonly machine: string;
-  readonly after: string;
-  readonly limit: number;
 }
 
-export interface ListedInstance {
-  readonly machine: string;
-  readonly id: string;
+export interface ListedInstance extends InstanceName {
   readonly effect?: string | undefined;
   readonly error?: string | undefined;
   readonly cause?: string | undefined;

@@ -1,3 +1,4 @@
+import type { TaskErrors } from "../../store/base/task-errors.ts";
 import type { Tracing } from "../../store/base/tracing.ts";
 import type { WorkCounters } from "./work-counters.ts";
 import type { KvContext } from "../../store/kv/kv.ts";
@@ -18,6 +19,7 @@ export interface MachineContext extends KvContext, AuthContext {
   /** See `TransitionHost`. */
   readonly mayOverfill?: boolean | undefined;
   readonly tracing?: Tracing | undefined;
+  readonly taskErrors: TaskErrors;
   readonly failureLog: FailureLog;
   readonly crashLog: CrashLog;
   readonly workCounters: WorkCounters;

@@ -2,16 +2,15 @@ import type { Rejection } from "@quorate/machine";
 import { BoundedMap } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../../store/base/context.ts";
+import type { InstanceName } from "../../store/base/instance-register.ts";
 
 /** The minimum interval between two log entries for the same failure. */
 const repeatIntervalMs = 60_000;
 const failuresMax = 1_000;
 
 /** The transition and instance that failed. */
-export interface TransitionSite {
-  readonly machine: string;
+export interface TransitionSite extends InstanceName {
   readonly transition: string;
-  readonly id: string;
 }
 
 /** The message of a failed transition, for both the log and the client. */

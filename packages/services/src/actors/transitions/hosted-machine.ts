@@ -42,9 +42,7 @@ export type Machines = ReadonlyMap<string, HostedMachine>;
 
 /** Adds the W3C `traceparent` that the step's messages and effects store. */
 export function withTrace(step: Step, trace: string | undefined): Step {
-  if (trace === undefined) return step;
-  const [transition, input = null, now = null, seed = null, by = null, effect = null, , alarm = null] = step;
-  return [transition, input, now, seed, by, effect, null, alarm, trace];
+  return trace === undefined ? step : Object.assign([], step, { 8: trace });
 }
 
 /** The `traceparent` of a step, if it is traced. */

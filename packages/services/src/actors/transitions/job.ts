@@ -61,18 +61,7 @@ export function hasStepCaller(step: Step): boolean {
 }
 
 export function withStepCaller(step: Step, caller: StepCaller): Step {
-  const [
-    transition,
-    input = null,
-    now = null,
-    seed = null,
-    by = null,
-    effect = null,
-    version = null,
-    alarm = null,
-    trace,
-  ] = step;
-  return [transition, input, now, seed, by, effect, version, alarm, trace, caller];
+  return Object.assign([], step, { 9: caller });
 }
 
 /** Describes a repair for the history. */
@@ -122,15 +111,13 @@ export function stepOf(transition: string, input: string | undefined, moment?: M
 
 /** A step whose input is to be validated. With `inputVersion`, it is migrated first. */
 export function checkStepOf(transition: string, input: string | undefined, inputVersion: number | undefined): Step {
-  return inputVersion === undefined
-    ? stepOf(transition, input)
-    : [transition, input ?? null, null, null, null, null, inputVersion];
+  const step = stepOf(transition, input);
+  return inputVersion === undefined ? step : withUncheckedInput(step, inputVersion);
 }
 
 /** Marks the input of a step, which is written for this machine version, for validation by {@link runStep}. */
 export function withUncheckedInput(step: Step, inputVersion: number): Step {
-  const [transition, input = null, now = null, seed = null, by = null, effect = null, , ...rest] = step;
-  return [transition, input, now, seed, by, effect, inputVersion, ...rest];
+  return Object.assign([], step, { 6: inputVersion });
 }
 
 /** The result of a step whose unchecked input is invalid. A `check` job tells why. */

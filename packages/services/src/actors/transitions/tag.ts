@@ -42,9 +42,9 @@ export interface Origin {
   /** The fingerprint and version of the machine that created it; see `CodeStamp`. */
   readonly code: string;
   /** The id of the user with whose permissions it runs (R27); absent if authentication was disabled. */
-  readonly by?: string;
+  readonly by?: string | undefined;
   /** The W3C `traceparent` of the transition that created a message or effect, if it was sampled. */
-  readonly trace?: string;
+  readonly trace?: string | undefined;
   /** The redacted values that its creator has put into it (R40). */
   readonly redacted?: Marks | undefined;
 }
@@ -65,7 +65,9 @@ export interface NamedAlarm extends PendingAlarm {
 export type EffectSource = NonNullable<Moment["effect"]>;
 
 /** A message in the outbox of its sender. */
-export interface PendingMessage extends Omit<SentMessage, "version">, Origin {
+export interface PendingMessage extends Omit<SentMessage, "version" | "input">, Origin {
+  /** The input as JSON. */
+  readonly input?: string | undefined;
   /** Globally unique. Two attempts of one transition that send different messages use different keys. */
   readonly key: string;
   /** When it was sent, as Unix time in milliseconds. */

@@ -1,4 +1,5 @@
 import { cutText } from "@quorate/protos/codecs";
+import type { InstanceName } from "../../store/base/instance-register.ts";
 import { parseJson } from "../../store/base/parse-json.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { matchesJson } from "../../store/base/json-match.ts";
@@ -11,9 +12,7 @@ import { watchInstances } from "./watch-instances.ts";
 /** The longest that one request waits. */
 export const waitMsMax = 60_000;
 
-export interface WaitRequest {
-  readonly machine: string;
-  readonly id: string;
+export interface WaitRequest extends InstanceName {
   /** JSON patterns, one of which the state must match. Without any, the wait is for the final result. */
   readonly match: readonly string[];
   readonly timeoutMs: number;

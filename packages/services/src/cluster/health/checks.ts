@@ -15,7 +15,7 @@ export interface HealthContext extends ClusterContext, ConditionContext {
   readonly surveyor: Surveyor;
   readonly heap: HeapBudget;
   readonly taskErrors: TaskErrors;
-  readonly upkeep?: { readonly delayedAlarms: number };
+  readonly clockRecovery: { readonly delayedCount: number };
 }
 
 type CheckContext = HealthContext & ReadinessContext & { readonly health: { readonly stopped: boolean } };
@@ -52,8 +52,8 @@ function findIncompatibleMembers(node: HealthContext): readonly HealthProblem[] 
 }
 
 /** Only the log names the instances, because their IDs are the application's data. */
-function findAlarmProblems({ name, upkeep }: HealthContext): readonly HealthProblem[] {
-  const count = upkeep?.delayedAlarms ?? 0;
+function findAlarmProblems({ name, clockRecovery }: HealthContext): readonly HealthProblem[] {
+  const count = clockRecovery.delayedCount;
   if (count === 0) return [];
   const message = `${name} has alarms that were set at a time that has not come yet, and may fire late (instances: ${count})`;
   const advice = `correct the clocks if they are behind; if they were ahead, find the instances in the log of ${name}, and run a transition that sets each alarm again`;

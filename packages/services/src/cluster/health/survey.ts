@@ -47,11 +47,6 @@ export interface SurveyRequest extends Omit<SurveyOptions, "standbys"> {
 /** Null if the observer stalled, because its probes may then have timed out through no fault of the targets. */
 type SurveyResponse = (Omit<MemberReport, "observer" | "reached"> & { readonly reached: readonly boolean[] }) | null;
 
-/** Whether a peer request is a survey. */
-export function isSurvey(request: Uint8Array): boolean {
-  return request[0] === peerProtocol.survey;
-}
-
 /** Serves a survey request from a member. */
 export async function serveSurvey(node: ConditionContext, request: Uint8Array): Promise<Uint8Array> {
   return encodeJson(await probeAll(node, decodeJson<SurveyRequest>(request.subarray(1))));
@@ -68,7 +63,7 @@ const candidateTargetsMax = 64;
  * the machines that it names.
  */
 export async function serveCandidateSurvey(node: ConditionContext, encoded: Uint8Array): Promise<Uint8Array> {
-  if (!isSurvey(encoded)) throw new Error("a node that is not a member serves only surveys");
+  if (encoded[0] !== peerProtocol.survey) throw new Error("a node that is not a member serves only surveys");
   const request = decodeJson<SurveyRequest>(encoded.subarray(1));
   const [targets, timeoutMs] = [request.targets.slice(0, candidateTargetsMax), Math.min(request.timeoutMs, probeMsMax)];
   // Nothing else writes to a blank store.

@@ -1,6 +1,6 @@
 import { withTimeout } from "@quorate/primitives";
-import type { Clock, Current } from "@quorate/replica";
-import type { BaseContext, Logger } from "../base/context.ts";
+import type { Current } from "@quorate/replica";
+import type { BaseContext } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { Audit, type AuditEntry } from "./audit.ts";
 import { Caller, type Credentials, type ListenerMode, hashOf, noCredentials } from "./caller.ts";
@@ -22,10 +22,7 @@ const restrictedDetail =
 
 type StoredUsers = Pick<Current, "payload" | "version">;
 
-export interface AccessOptions {
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly ignoreOperationError: BaseContext["ignoreOperationError"];
+export interface AccessOptions extends Pick<BaseContext, "clock" | "log" | "ignoreOperationError"> {
   /** A linearizable read of the users register. */
   readonly read: (deadline: number) => Promise<Current | undefined>;
   /** Whether a store belongs to a member, according to this node's configuration. */

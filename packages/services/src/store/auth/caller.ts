@@ -14,12 +14,12 @@ export interface Credentials {
   /** The caller's address, for the audit log. */
   readonly from: () => string;
   /** Whether the certificate belongs to a node. A node is not a user and has every permission. */
-  readonly isNode?: boolean;
+  readonly isNode?: boolean | undefined;
   /**
    * With `isNode`: the names in the certificate. If one is the name of a restricted user, the caller is an ordinary
    * client.
    */
-  readonly unlessUser?: readonly string[];
+  readonly unlessUser?: readonly string[] | undefined;
   /** Set for a caller from the network that has no verified certificate: the mode of the listener that it reached. */
   readonly uncertified?: ListenerMode | undefined;
   /** Whether the caller asks for the keys of quorate-etcd (R78); undefined if it does not say. */

@@ -131,7 +131,7 @@ export function covers({ on, isPrefix }: Span, register: string): boolean {
 }
 
 /** Sorts spans in key order and removes those that are nested in another. */
-function normalizeSpans(spans: readonly Span[]): readonly Span[] {
+export function normalizeSpans(spans: readonly Span[]): readonly Span[] {
   const ordered = spans.toSorted((a, b) => compareKeys(a.on, b.on) || Number(b.isPrefix) - Number(a.isPrefix));
   const kept: Span[] = [];
   for (const { on, isPrefix } of ordered) {

@@ -35,7 +35,7 @@ const checkMs = 10;
 export async function sampleTimeAndSeed({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
   const readTime = (): number | undefined => replica().timeAtMost();
   let time = readTime();
-  const willLearnTime = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
+  const willLearnTime = (): boolean => replica().status().stage.kind === "member";
   while (time === undefined && clock.wall !== undefined && clock.now() < deadline && willLearnTime()) {
     await sleep(clock, checkMs);
     time = readTime();

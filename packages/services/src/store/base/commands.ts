@@ -4,14 +4,13 @@ import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "./context.ts";
 
 /**
- * The first byte of a command, which a node forwards to have another node make a change. Do not reuse 4, 5 or 6,
+ * The first byte of a command, which a node forwards to have another node make a change. Do not reuse 4 to 7,
  * which had other meanings. A node declines an unknown kind, and the sender then makes the change itself.
  */
 export const commandKind = {
   put: 1,
   delete: 2,
   compareAndSet: 3,
-  transition: 7,
   /** An operation on the wait queue of a lock. */
   lockQueue: 8,
   /** A transition that runs only after the due alarms of its instance. */

@@ -70,11 +70,6 @@ export class DueQueue {
     this.#timeCheck = new Timer(clock, () => this.#checkTime());
   }
 
-  /** The number of entries in memory. */
-  get size(): number {
-    return this.#tasks.size;
-  }
-
   /** The entries in memory, which include the earliest. */
   entries(): readonly IndexEntry[] {
     return Array.from(this.#tasks.values(), ({ entry }) => entry);

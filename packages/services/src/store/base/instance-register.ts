@@ -8,13 +8,19 @@ export function instancePrefix(machine: string): string {
   return `${machinePrefix}${machine}/`;
 }
 
+/** Identifies an instance. */
+export interface InstanceName {
+  readonly machine: string;
+  readonly id: string;
+}
+
 /** The register of an instance. */
 export function instanceRegister(machine: string, id: string): string {
   return instancePrefix(machine) + id;
 }
 
 /** The inverse of {@link instanceRegister}. An id may contain slashes, but a machine name may not. */
-export function instanceOf(register: string): { readonly machine: string; readonly id: string } {
+export function instanceOf(register: string): InstanceName {
   const end = register.indexOf("/", machinePrefix.length);
   return { machine: register.slice(machinePrefix.length, end), id: register.slice(end + 1) };
 }

@@ -215,12 +215,13 @@ export class Scheduler {
       task.rank = this.#options?.rankOf(task.register);
       if (task.rank === undefined) this.#unrankedUntil = now + failureRetryMs;
       else if (task.rank === 0) this.#makeReady(task);
-      else enqueue(task, this.#takeoverQueueFor(task.rank), now);
+      else
+        enqueue(
+          task,
+          this.#awaitingTakeover.getOrInsertComputed(task.rank, () => new Heap()),
+          now,
+        );
     }
-  }
-
-  #takeoverQueueFor(rank: number): Queue {
-    return this.#awaitingTakeover.getOrInsertComputed(rank, () => new Heap());
   }
 
   /** Takes over the tasks that the `rank` members before this one have not completed in time. Returns when to continue. */

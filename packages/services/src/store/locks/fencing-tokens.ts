@@ -43,15 +43,11 @@ export async function raiseTokenFloor(replica: Replica, fence: number, deadline:
 export class RestoredFences {
   #least: number;
   #isWritten = false;
-  #isClockBehind = false;
+  /** Whether the clock was behind that of an earlier restore. */
+  isClockBehind = false;
 
   constructor(wallMs: number) {
     this.#least = Math.max(restoreGap, Math.floor(wallMs) * 1_000);
-  }
-
-  /** Whether the clock was behind that of an earlier restore. */
-  get isClockBehind(): boolean {
-    return this.#isClockBehind;
   }
 
   /**
@@ -61,7 +57,7 @@ export class RestoredFences {
   restoreRegister(entry: BackupEntry): BackupEntry {
     if (entry.key === floorRegister) {
       const least = this.#tokenAbove(decodeTokenFloor(entry));
-      this.#isClockBehind = least !== this.#least;
+      this.isClockBehind = least !== this.#least;
       this.#least = least;
       this.#isWritten = true;
       return { ...entry, payload: encodeJson({ least }) };

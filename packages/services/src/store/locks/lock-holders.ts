@@ -7,12 +7,8 @@ const entryBytes = 350;
 export class HolderIndex {
   readonly #leases = new Map<string, string>();
   readonly #locks = new MultiMap<string, string>();
-  #bytes = 0;
-
   /** The estimated heap of the index. */
-  get bytes(): number {
-    return this.#bytes;
-  }
+  bytes = 0;
 
   has(register: string): boolean {
     return this.#leases.has(register);
@@ -22,8 +18,8 @@ export class HolderIndex {
   set(register: string, lease: string | undefined): void {
     const previous = this.#leases.get(register);
     if (previous === lease) return;
-    if (previous === undefined) this.#bytes += entryBytes + register.length;
-    if (lease === undefined) this.#bytes -= entryBytes + register.length;
+    if (previous === undefined) this.bytes += entryBytes + register.length;
+    if (lease === undefined) this.bytes -= entryBytes + register.length;
     if (previous !== undefined) this.#locks.delete(previous, register);
     if (lease === undefined) return void this.#leases.delete(register);
     this.#leases.set(register, lease);

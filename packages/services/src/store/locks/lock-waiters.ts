@@ -45,18 +45,15 @@ export class LockWaiters {
   /** Resolves with a state of the lock that was read during the call. `read` must remove expired holders. */
   wait(register: string, wait: Wait, read: () => Promise<Lock>): Promise<Lock> {
     if (this.#isStopped) return read();
-    const awaited =
-      this.#locks.get(register) ??
-      new AwaitedLock(this.#clock, {
-        read,
-        onHolder: (lease) => this.#holders.set(register, lease),
-        onIdle: () => {
-          this.#locks.delete(register);
-          this.#holders.set(register, undefined);
-        },
-      });
-    this.#locks.set(register, awaited);
-    return awaited.add(wait);
+    const owner: AwaitedLockOwner = {
+      read,
+      onHolder: (lease) => this.#holders.set(register, lease),
+      onIdle: () => {
+        this.#locks.delete(register);
+        this.#holders.set(register, undefined);
+      },
+    };
+    return this.#locks.getOrInsertComputed(register, () => new AwaitedLock(this.#clock, owner)).add(wait);
   }
 
   /** Must be called when the local store writes a lock. */
@@ -183,8 +180,7 @@ class AwaitedLock {
   }
 
   #satisfiesAnyWaiter(holder: number): boolean {
-    for (const waiter of this.#waiters) if (isSatisfied(waiter, holder)) return true;
-    return false;
+    return this.#waiters.values().some((waiter) => isSatisfied(waiter, holder));
   }
 
   async #readUntilCurrent(): Promise<void> {

@@ -38,10 +38,8 @@ export function encodedSizeOf(places: readonly QueueEntry[]): number {
 }
 
 function encodeEntry(queueEntry: QueueEntry): EncodedEntry {
-  const known = encodedEntries.get(queueEntry);
-  if (known !== undefined) return known;
-  const json = JSON.stringify(queueEntry);
-  const entry = { json, bytes: Buffer.byteLength(json) };
-  encodedEntries.set(queueEntry, entry);
-  return entry;
+  return encodedEntries.getOrInsertComputed(queueEntry, () => {
+    const json = JSON.stringify(queueEntry);
+    return { json, bytes: Buffer.byteLength(json) };
+  });
 }

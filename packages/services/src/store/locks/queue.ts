@@ -55,7 +55,6 @@ export type LockStep =
   | readonly ["withdraw", withdrawal: Withdrawal]
   | readonly ["leave", lease: string, by: string, fence?: number]
   | readonly ["expire", ...fences: readonly number[]]
-  | readonly ["end", ...leases: readonly string[]]
   | readonly ["store", generation: number, pages: Pages]
   | readonly ["reclaim", floor: number];
 
@@ -148,10 +147,6 @@ function applyStep(lock: Lock, step: Exclude<LockStep, readonly ["reclaim", numb
     }
     case "store":
       return { lock: withPagesStored(lock, step[1], step[2]), standing: undefined, hadPlace: false };
-    case "end": {
-      const leases = new Set(step.slice(1));
-      return removeEntries(lock, ({ lease }) => leases.has(lease));
-    }
   }
 }
 

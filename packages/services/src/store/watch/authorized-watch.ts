@@ -28,6 +28,7 @@ export function authorizeWatch<Context extends WatchContext>(
 class AuthorizedWatch<Context extends WatchContext> implements Subscription {
   readonly #node: Context;
   readonly #request: WatchRequest;
+  readonly #watchedPrefix: string;
   readonly #begin: BeginWatch<Context>;
   readonly #unsubscribe: () => void;
   #inner: Subscription | undefined;
@@ -52,6 +53,7 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
   constructor(node: Context, request: WatchRequest, begin: BeginWatch<Context>) {
     this.#node = node;
     this.#request = request;
+    this.#watchedPrefix = watchedPrefixOf(request);
     this.#begin = begin;
     this.#after = request.after;
     this.#withheldMemory = node.gate.watchEvents.reserve();
@@ -148,10 +150,6 @@ class AuthorizedWatch<Context extends WatchContext> implements Subscription {
 
   #currentReadableRange(): string {
     return JSON.stringify(this.#node.caller.rights?.within("read", this.#watchedPrefix) ?? []);
-  }
-
-  get #watchedPrefix(): string {
-    return watchedPrefixOf(this.#request);
   }
 
   #requiredPermission(): RequiredPermission {

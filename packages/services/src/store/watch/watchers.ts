@@ -9,7 +9,7 @@ const lostMs = 2_000;
 export class Watchers {
   /** The callbacks that end the open watch streams. */
   readonly #streams = new Set<() => void>();
-  #watches = 0;
+  watches = 0;
   #isDraining = false;
   /** When the node lost its quorum. */
   #lostAt: number | undefined;
@@ -21,10 +21,6 @@ export class Watchers {
 
   get streams(): number {
     return this.#streams.size;
-  }
-
-  get watches(): number {
-    return this.#watches;
   }
 
   /**
@@ -59,16 +55,16 @@ export class Watchers {
 
   /** Counts a new watch. Throws OVERLOADED at the limit. */
   addWatch(): void {
-    if (this.#watches >= watchesMax) {
+    if (this.watches >= watchesMax) {
       const message = `this node already has the maximum of ${watchesMax} watches; use another node, or watch a prefix`;
       throw new ServiceError("OVERLOADED", message, { limit: String(watchesMax) });
     }
-    this.#watches++;
+    this.watches++;
   }
 
   /** Counts a watch that has ended. */
   end(): void {
-    this.#watches--;
+    this.watches--;
   }
 
   /** Gracefully ends all streams for a shutdown, including those that are registered later. */
