@@ -228,7 +228,7 @@ export class Pipeline {
 
   readonly #onOverdue = (running: Running): void => {
     const { clock, deadlines, relay } = this.#services;
-    if (relay.isTransferring && clock.now() < running.call.deadline + transferMsMax)
+    if (relay.voters.isTransferring && clock.now() < running.call.deadline + transferMsMax)
       running.wait = deadlines.add(clock.now() + graceMs, this.#onOverdue, running);
     else this.#reject(running, deadlineExceededError());
   };

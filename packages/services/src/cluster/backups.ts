@@ -20,7 +20,8 @@ export type BackupEncoder = (source: BackupSource, write: (bytes: Uint8Array) =>
 export class Backups {
   /** Undefined if the host has no file format, which needs the platform's compression. */
   readonly encode: BackupEncoder | undefined;
-  #lastSavedMs = 0;
+  /** The snapshot time of the newest file that this process has sent completely, as Unix time; 0 if there is none. */
+  lastSavedMs = 0;
   readonly #name: string;
   readonly #runningMax: number;
   #running = 0;
@@ -31,13 +32,8 @@ export class Backups {
     this.#runningMax = plan.backups;
   }
 
-  /** The snapshot time of the newest file that this process has sent completely, as Unix time; 0 if there is none. */
-  get lastSavedMs(): number {
-    return this.#lastSavedMs;
-  }
-
   recordSaved(takenAtMs: number): void {
-    this.#lastSavedMs = Math.max(this.#lastSavedMs, takenAtMs);
+    this.lastSavedMs = Math.max(this.lastSavedMs, takenAtMs);
   }
 
   /** Counts a backup until the result is disposed. Throws OVERLOADED. */

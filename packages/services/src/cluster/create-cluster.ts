@@ -185,7 +185,8 @@ function createRoleServices(
     () => gate.hasPausedRelays,
   );
   const users: UserSource = {
-    read: async (deadline) => (role.relays ? relay.readUsers(deadline) : base.replica().read(accessRegister, deadline)),
+    read: async (deadline) =>
+      role.relays ? relay.voters.readUsers(deadline) : base.replica().read(accessRegister, deadline),
     storeOfToken: (hash) => directory.storeOfToken(hash),
     // There is a current peer key exactly while authentication is enabled.
     lacksUsers: () =>

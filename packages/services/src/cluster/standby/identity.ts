@@ -17,14 +17,9 @@ export const proxiedForKey = "quorate-relayed-for";
 const authorizationLengthMax = 4_096;
 
 /** A client's credentials as the proxying node received them. */
-interface Presented {
-  readonly authorization?: string | undefined;
+interface Presented extends Omit<Credentials, "certified" | "from"> {
   readonly certified?: string | undefined;
   readonly from: string;
-  readonly isNode?: boolean | undefined;
-  readonly unlessUser?: readonly string[] | undefined;
-  readonly uncertified?: Credentials["uncertified"];
-  readonly allowsEtcdKeys?: boolean | undefined;
 }
 
 /** The metadata with which a node authenticates itself. */
@@ -77,17 +72,8 @@ export class ProxiedClient extends Caller {
 
 function parseProxiedCredentials(metadata: string, proxyNode: Caller): Credentials {
   const presented = decodeCredentials(metadata);
-  const {
-    authorization,
-    certified,
-    from: client,
-    isNode = false,
-    unlessUser = [],
-    uncertified,
-    allowsEtcdKeys,
-  } = presented;
-  const from = (): string => `${client} via ${proxyNode.from()}`;
-  return { authorization, certified: () => certified, from, isNode, unlessUser, uncertified, allowsEtcdKeys };
+  const from = (): string => `${presented.from} via ${proxyNode.from()}`;
+  return { ...presented, certified: () => presented.certified, from };
 }
 
 function decodeCredentials(metadata: string): Presented {

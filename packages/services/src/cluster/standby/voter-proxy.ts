@@ -1,5 +1,5 @@
+import { Timer } from "@quorate/primitives";
 import { type SessionAnswer, type SessionOperation, services } from "@quorate/protos/codecs";
-import type { Current } from "@quorate/replica";
 import type { Caller } from "../../store/auth/caller.ts";
 import { ServiceError, withUnknownOutcome } from "../../store/base/error.ts";
 import type { TraceHeaders } from "../../store/base/tracing.ts";
@@ -45,42 +45,35 @@ export interface ProxiedCall extends Partial<TraceHeaders> {
 
 /** Proxies the calls of clients to a voter, with their identity, while this node is not a voter (G2). */
 export class VoterProxy {
+  readonly voters: Voters;
   readonly registration: Registration;
   /** The number of calls proxied since the node started. */
   calls = 0;
   readonly #node: RegistrationContext;
-  readonly #voters: Voters;
-  readonly #isPaused: () => boolean;
   /** The calls that may block for long. They are cancelled when the node stops. */
   readonly #blocking = new Set<UnaryCall<unknown>>();
   /** The latest session of each client. */
   readonly #sessions = new WeakMap<Caller, ProxySession>();
   readonly #transferListeners = new Set<() => void>();
-  #cancelTransferCheck: (() => void) | undefined;
-  #pending = 0;
+  readonly #transferCheck: Timer;
+  /** The number of proxied calls in progress. */
+  pending = 0;
   #isDraining = false;
 
   /** `isPaused` tells whether responses are held back for lack of memory, which clients must not take for silence either. */
   constructor(node: RegistrationContext, isPaused: () => boolean) {
-    this.#isPaused = isPaused;
     this.#node = node;
-    this.#voters = new Voters(node);
-    this.registration = new Registration(node, this.#voters);
-  }
-
-  /** The number of proxied calls in progress. */
-  get pending(): number {
-    return this.#pending;
-  }
-
-  /** Whether a message to or from a voter is on its way, for which proxied calls wait beyond their deadlines. */
-  get isTransferring(): boolean {
-    return this.#voters.isTransferring;
+    this.voters = new Voters(node);
+    this.registration = new Registration(node, this.voters);
+    this.#transferCheck = new Timer(node.clock, () => {
+      if (this.pending > 0) this.#transferCheck.start(transferCheckMs);
+      if (this.voters.isTransferring || isPaused()) for (const listener of this.#transferListeners) listener();
+    });
   }
 
   /**
-   * Calls the listener repeatedly during such a transfer, until the returned function is called. A client receives a
-   * relayed message only when it is complete, and must not take the time until then for silence.
+   * Calls the listener repeatedly during a transfer to or from a voter, until the returned function is called. A
+   * client receives a relayed message only when it is complete, and must not take the time until then for silence.
    */
   onTransfer(listener: () => void): () => void {
     this.#transferListeners.add(listener);
@@ -154,11 +147,6 @@ export class VoterProxy {
     await this.#run(caller, { deadline, isCancelled, attempt, mayRepeat: () => !hasStarted });
   }
 
-  /** Reads the users register linearizably, through a voter. */
-  readUsers(deadline: number): Promise<Current | undefined> {
-    return this.#voters.readUsers(deadline);
-  }
-
   /** Rejects new calls and cancels those that block. The others continue. */
   drain(): void {
     this.#isDraining = true;
@@ -169,21 +157,14 @@ export class VoterProxy {
   stop(): void {
     this.drain();
     this.registration.stop();
-    this.#voters.stop();
+    this.voters.stop();
   }
 
   /** Closes all connections immediately. */
   close(): void {
     this.stop();
-    this.#voters.stop(true);
-    this.#cancelTransferCheck?.();
-  }
-
-  #scheduleTransferCheck(): () => void {
-    return this.#node.clock.after(transferCheckMs, () => {
-      this.#cancelTransferCheck = this.#pending > 0 ? this.#scheduleTransferCheck() : undefined;
-      if (this.isTransferring || this.#isPaused()) for (const listener of this.#transferListeners) listener();
-    });
+    this.voters.stop(true);
+    this.#transferCheck.stop();
   }
 
   #metadataFor(caller: Caller): Metadata {
@@ -194,17 +175,17 @@ export class VoterProxy {
     // A call takes at most one hop, so nodes that disagree about their roles cannot pass it around.
     if (caller instanceof ProxiedClient) throw new ServiceError("NOT_READY", `${this.#node.name} is not a voter`);
     if (this.#isDraining) throw new ServiceError("DRAINING", `${this.#node.name} is shutting down`);
-    if (this.#pending >= (hasPriority ? 2 : 1) * proxiedCallsMax) {
+    if (this.pending >= (hasPriority ? 2 : 1) * proxiedCallsMax) {
       const message = `${this.#node.name} is already relaying ${proxiedCallsMax} calls; send fewer at a time`;
       throw new ServiceError("OVERLOADED", message, { limit: String(proxiedCallsMax) });
     }
     this.calls++;
-    this.#pending++;
-    this.#cancelTransferCheck ??= this.#scheduleTransferCheck();
+    this.pending++;
+    this.#transferCheck.start(transferCheckMs);
     try {
-      return await this.#voters.run(call);
+      return await this.voters.run(call);
     } finally {
-      this.#pending--;
+      this.pending--;
     }
   }
 }

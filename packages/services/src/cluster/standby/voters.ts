@@ -83,7 +83,7 @@ export class Voters {
     return [...this.#connections.values()].some((voter) => voter.callee !== undefined);
   }
 
-  /** Whether a message to or from any voter is on its way. */
+  /** Whether a message to or from any voter is on its way, for which proxied calls wait beyond their deadlines. */
   get isTransferring(): boolean {
     return this.#connections.values().some((voter) => voter.isTransferring);
   }
