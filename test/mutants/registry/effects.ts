@@ -116,8 +116,8 @@ export const effects: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/api/operations/effects.ts",
-        from: 'machinePermission("write", machine, id),\n  lane: "machines",\n  cost: (request) => instanceWriteCost(request, request.outputJson',
-        to: 'machinePermission("execute", machine, id),\n  lane: "machines",\n  cost: (request) => instanceWriteCost(request, request.outputJson',
+        from: 'instanceRule("write", (request) => instanceWriteCost(request, request.outputJson',
+        to: 'instanceRule("execute", (request) => instanceWriteCost(request, request.outputJson',
       },
     ],
     killer: byTest(

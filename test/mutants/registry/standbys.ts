@@ -54,7 +54,9 @@ export const standbys: readonly Mutant[] = [
     name: "relay-treats-a-write-as-a-read",
     rule: "G2",
     breaks: "a proxied write whose response is lost is applied twice",
-    rewrites: [{ file: `${folder}/api/rpc/proxied-rpc.ts`, from: "isRead: reads.has(path)", to: "isRead: true" }],
+    rewrites: [
+      { file: `${folder}/api/rpc/proxied-rpc.ts`, from: "isRead: readPathPattern.test(path)", to: "isRead: true" },
+    ],
     killer: byTest(relayTest, "is not repeated after"),
   },
   {

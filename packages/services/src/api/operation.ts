@@ -36,8 +36,6 @@ export interface Operation<Input, Output> extends AccessRule<Input> {
   readonly isAdministrative?: true;
   /** The input has a field `idempotencyKey`, which the pipeline fills from the call. */
   readonly acceptsIdempotencyKey?: true;
-  /** The request itself has a field for an idempotency key or an expected revision, which can make a retry safe. */
-  readonly allowsSafeRetry?: true;
   /** Throws if this node must not pass the call on to a voter. */
   readonly beforeProxying?: (context: RequestContext) => void;
   /** Validates the input and calls a service. */
@@ -62,6 +60,14 @@ export interface Call extends Partial<TraceHeaders> {
   readonly toRelayed?: (() => ProxiedRequest<unknown>) | undefined;
   /** Whether a response can no longer reach the client. */
   isClosed(): boolean;
+}
+
+/** The fields in which a request carries an idempotency key or an expected revision. */
+const safeRetryFields = ["idempotencyKey", "expected", "ifRevision", "compare"];
+
+/** Whether a request can be made in a way that makes its retry safe. */
+export function allowsSafeRetry<Input>(operation: Operation<Input, unknown>, input: Input): boolean {
+  return operation.acceptsIdempotencyKey ?? safeRetryFields.some((field) => field in Object(input));
 }
 
 /** The lane of an operation, if it does not depend on the input. */

@@ -1,4 +1,5 @@
 import { unknownOutcomeAdvice } from "@quorate/primitives";
+import { services } from "@quorate/protos/codecs";
 import { describe, expect, it, vi } from "vitest";
 import { ServiceError } from "../store/base/error.ts";
 import { nothing, withCaller } from "../store/auth/context.ts";
@@ -6,9 +7,12 @@ import { costOfWrite } from "../store/admission/cost.ts";
 import { busyLanes, planWith } from "../store/admission/gate.test-support.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import type { Call, Operation } from "./operation.ts";
-import { KV, write } from "./operations/kv.ts";
+import { Instance } from "./operations/instances.ts";
+import { KV } from "./operations/kv.ts";
 import { Lease } from "./operations/leases.ts";
+import { Maintenance } from "./operations/maintenance.ts";
 import { Pipeline } from "./pipeline.ts";
+import type { Definition } from "./rpc/proxied-rpc.ts";
 
 const large = 100_000;
 
@@ -68,13 +72,24 @@ describe("Pipeline", () => {
     await expect(pipeline.invoke(node, accepting, {}, call())).rejects.toThrow("the same idempotency key");
   });
 
-  const { Write, CompareAndSet, Txn, TxnOnce } = KV;
-  const writes = { write, Write, CompareAndSet, Txn, TxnOnce, PutOnce: Lease.PutOnce };
-  it.each(Object.entries(writes))("advises a safe retry for %s, whose request can carry one", async (_, rules) => {
+  const tables = { KV, Lease, Instance, Maintenance };
+  it.each([
+    ["KV", "Write", {}, unknownOutcomeAdvice],
+    ["KV", "CompareAndSet", { revision: "1" }, unknownOutcomeAdvice],
+    ["KV", "Txn", {}, unknownOutcomeAdvice],
+    ["KV", "TxnOnce", {}, unknownOutcomeAdvice],
+    ["Lease", "PutOnce", {}, unknownOutcomeAdvice],
+    ["Instance", "ReplaceState", {}, unknownOutcomeAdvice],
+    ["Maintenance", "PutState", { revision: "1" }, unknownOutcomeAdvice],
+    ["Lease", "Put", {}, /apply it twice$/],
+    ["Instance", "Pause", {}, /apply it twice$/],
+  ] as const)("advises a safe retry of %s.%s only if its request allows one", async (service, rpc, fields, advice) => {
     const { node, pipeline, run, operation, call } = setUp();
     run.mockRejectedValue(new ServiceError("OUTCOME_UNKNOWN", `no quorum; ${unknownOutcomeAdvice}`, {}, "unknown"));
-    const stubbed = { ...rules, ...operation, lane: "keys" } as Operation<object, object>;
-    await expect(pipeline.invoke(node, stubbed, {}, call())).rejects.toThrow(unknownOutcomeAdvice);
+    const method = Reflect.get(services[service], rpc) as Definition;
+    const request = method.requestDeserialize(method.requestSerialize(fields)) as object;
+    const stubbed = { ...(Reflect.get(tables[service], rpc) as object), ...operation } as Operation<object, object>;
+    await expect(pipeline.invoke(node, stubbed, request, call())).rejects.toThrow(advice);
   });
 
   it("passes an idempotency key only to an operation that accepts one", async () => {

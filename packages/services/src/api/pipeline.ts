@@ -13,7 +13,7 @@ import { type ErrorReason, ServiceError, invalidArgument } from "../store/base/e
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
 import { transferMsMax } from "../cluster/standby/unary.ts";
 import { isOutdated, retryAfterReload } from "../actors/deployment/retry-after-reload.ts";
-import { type AccessRule, type Call, type Operation, toClientError } from "./operation.ts";
+import { type AccessRule, type Call, type Operation, allowsSafeRetry, toClientError } from "./operation.ts";
 import { proxyToVoter } from "./proxied.ts";
 
 /** The duration of a request that fails with one of these says nothing about the load. */
@@ -98,7 +98,7 @@ export class Pipeline {
   ): void {
     const { inFlight, deadlines, gate, clock } = this.#services;
     const cost = (operation.cost ?? costOfInput)(input);
-    const hasSafeRetry = operation.acceptsIdempotencyKey ?? operation.allowsSafeRetry ?? false;
+    const hasSafeRetry = cost.isWrite && allowsSafeRetry(operation, input);
     const running: Running = { call, cost, hasSafeRetry };
     inFlight.begin();
     const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);

@@ -18,6 +18,7 @@ import { updateUsers } from "../../store/auth/update-users.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { randomUuid } from "../../store/base/random.ts";
 import type { Service } from "../operation.ts";
+import { localStatusRule } from "./rules.ts";
 
 export const Auth: Service<"Auth"> = {
   Status: {
@@ -26,9 +27,7 @@ export const Auth: Service<"Auth"> = {
     run: async ({ access }) => ({ enabled: access.userIndex.users.isEnabled }),
   },
   WhoAmI: {
-    permission: () => anyUser,
-    lane: "control",
-    isLocal: () => true,
+    ...localStatusRule,
     needsCaller: true,
     async run({ access, caller }) {
       const { name, roles, rights } = caller.known ?? {};

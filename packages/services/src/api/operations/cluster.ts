@@ -13,7 +13,7 @@ import {
   readChangeStatus,
   streamChange,
 } from "@quorate/replica/internal";
-import { administrator, anyUser } from "../../store/auth/context.ts";
+import { administrator } from "../../store/auth/context.ts";
 import { deadlineOf } from "../../store/base/context.ts";
 import {
   adminHostOf,
@@ -23,6 +23,7 @@ import {
 } from "../../cluster/membership.ts";
 import { type WireMember, headerOf } from "../../cluster/header.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
+import { localStatusRule } from "./rules.ts";
 
 // The replica implements the service. These operations add permissions and standbys.
 
@@ -38,9 +39,7 @@ interface MemberList extends Readonly<Record<"members" | "joining" | "standbys",
 
 export const listMembers: Operation<unknown, MemberList> = {
   // Any user may list the members, because every client discovers the other nodes that way.
-  permission: () => anyUser,
-  isLocal: () => true,
-  lane: "control",
+  ...localStatusRule,
   async run(context) {
     const { clusterId, epoch } = headerOf(context);
     const { failuresTolerated = null, ...list } = listCommon(adminHostOf(context));
@@ -82,9 +81,7 @@ export const Cluster: Omit<Service<"Cluster">, "MemberWatch"> = {
   },
   Upgrade: membershipOperation(changeRpcs.Upgrade),
   ReconfigurationStatus: {
-    permission: () => anyUser,
-    isLocal: () => true,
-    lane: "control",
+    ...localStatusRule,
     run: (context, _, { deadline }) => readChangeStatus(adminHostOf(context), deadline),
   },
   Abort: {

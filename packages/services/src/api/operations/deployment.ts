@@ -2,11 +2,12 @@ import { costOfRead } from "../../store/admission/cost.ts";
 import { stageMsMax } from "../../actors/transitions/machine-code.ts";
 import { type MachineVersion, versionsOf } from "../../cluster/health/condition.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { administrator, anyUser, everything } from "../../store/auth/context.ts";
+import { administrator, everything } from "../../store/auth/context.ts";
 import { deploy, rollBack, type DeployResult } from "../../actors/deployment/deploy.ts";
 import { type Deployments, hashOfBundle, readStored } from "../../actors/deployment/store.ts";
 import { checkText } from "../../store/kv/kv.ts";
 import type { Operation, Service } from "../operation.ts";
+import { localStatusRule } from "./rules.ts";
 
 const idBytesMax = 128;
 /** The check of a deployment reads every instance. */
@@ -29,9 +30,7 @@ const reloadRule = {
 } as const;
 
 export const deploymentStatus: Operation<unknown, Report> = {
-  permission: () => anyUser,
-  isLocal: () => true,
-  lane: "control",
+  ...localStatusRule,
   run: async (context) => reportOf(context),
 };
 

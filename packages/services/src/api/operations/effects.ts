@@ -1,7 +1,6 @@
 import type { Json } from "@quorate/machine";
 import { type EffectFailRequestReceived, cutText } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { machinePermission } from "../../store/auth/context.ts";
 import { invalidArgument } from "../../store/base/error.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import { parseOutput } from "../../actors/effects/output.ts";
@@ -16,7 +15,7 @@ import { parseJson } from "../../store/base/parse-json.ts";
 import { attemptTimeoutMs } from "../../actors/transitions/tag.ts";
 import { decodeStamp } from "../../actors/transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
-import { instanceWriteCost } from "./costs.ts";
+import { instanceRule, instanceWriteCost } from "./rules.ts";
 import { type InputOf, type OutputOf, type Uint64, parseUint64 } from "./fields.ts";
 
 export { unstorableOutput } from "../../actors/effects/output.ts";
@@ -80,9 +79,7 @@ export const shortPoll: Operation<PollRequest, OutputOf<"pollEffects">> = {
 };
 
 export const complete: Operation<Omit<InputOf<"completeEffect">, "version"> & Versioned, OutputOf<"completeEffect">> = {
-  permission: ({ machine, id }) => machinePermission("write", machine, id),
-  lane: "machines",
-  cost: (request) => instanceWriteCost(request, request.outputJson.length),
+  ...instanceRule("write", (request) => instanceWriteCost(request, request.outputJson.length)),
   async run(context, { machine, id, effectId, claim, outputJson, version }, { deadline }) {
     const register = registerOfInstance(requireMachine(context, machine), id);
     checkText("effect_id", effectId, nameBytesMax);
@@ -94,9 +91,7 @@ export const complete: Operation<Omit<InputOf<"completeEffect">, "version"> & Ve
 };
 
 export const fail: Operation<Omit<EffectFailRequestReceived, "version"> & Versioned, { accepted: boolean }> = {
-  permission: ({ machine, id }) => machinePermission("write", machine, id),
-  lane: "machines",
-  cost: (request) => instanceWriteCost(request, request.dataJson.length),
+  ...instanceRule("write", (request) => instanceWriteCost(request, request.dataJson.length)),
   async run(
     context,
     { machine, id, claim, message, code, dataJson, stack, permanent, retryAfterMs, version },

@@ -1,20 +1,18 @@
 import { leastCost } from "../../store/admission/cost.ts";
 import { anyUser, machinePermission } from "../../store/auth/context.ts";
 import type { Right } from "../../store/auth/rights.ts";
-import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
+import type { InstanceName } from "../../store/base/instance-register.ts";
 import type { WorkKind } from "../../actors/transitions/work-counters.ts";
 import { type FailedWork, parseFailureId } from "../../actors/failures/content.ts";
 import { type FailureQuery, type ListedFailure, listFailures as list } from "../../actors/failures/list.ts";
 import * as failures from "../../actors/failures/resolve.ts";
 import type { Operation, Service } from "../operation.ts";
-import { instanceWriteCost, pageCost } from "./costs.ts";
+import { instanceListPermission, instanceWriteCost, pageCost } from "./rules.ts";
 
 /** The wire form of a failure record. A field that does not apply to its kind is undefined. */
-export interface WireFailure extends WireWork {
+export interface WireFailure extends InstanceName, WireWork {
   readonly failureId: string;
   readonly kind: WorkKind;
-  readonly machine: string;
-  readonly id: string;
   readonly reason: string;
   readonly message: string;
   readonly code?: string | undefined;
@@ -36,9 +34,7 @@ type Resolve = Operation<
 
 export const listFailures: Operation<FailureQuery, { failures: readonly WireFailure[]; next: string }> = {
   permission: ({ machine, id }) =>
-    machine !== "" && id !== ""
-      ? machinePermission("read", machine, id)
-      : { kind: "some", right: "read", within: machine === "" ? machinePrefix : instancePrefix(machine) },
+    machine !== "" && id !== "" ? machinePermission("read", machine, id) : instanceListPermission({ machine }),
   lane: "machines",
   cost: pageCost,
   async run(context, query, { deadline }) {

@@ -2,40 +2,37 @@ import { type InstanceDescription, describeInstance, readHistory } from "../../a
 import { type InstanceQuery, type ListedInstance, listInstances } from "../../actors/repair/list-instances.ts";
 import * as repairs from "../../actors/repair/repair.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { machinePermission } from "../../store/auth/context.ts";
-import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
+import type { InstanceName } from "../../store/base/instance-register.ts";
 import type { Operation, Service } from "../operation.ts";
-import { instanceReadCost, instanceWriteCost, pageCost, pendingWorkCost } from "./costs.ts";
+import {
+  instanceListPermission,
+  instanceReadCost,
+  instanceRule,
+  instanceWriteCost,
+  pageCost,
+  pendingWorkCost,
+} from "./rules.ts";
 import { type WireWork, toWireWork } from "./machines.ts";
 
-type Named = { readonly machine: string; readonly id: string };
-type Repair<Fields = unknown> = Operation<Named & Fields, repairs.RepairResult>;
+type Repair<Fields = unknown> = Operation<InstanceName & Fields, repairs.RepairResult>;
 
-export const describe: Operation<Named, Omit<InstanceDescription, "work"> & WireWork> = {
-  permission: ({ machine, id }) => machinePermission("read", machine, id),
-  lane: "machines",
-  cost: pendingWorkCost,
+export const describe: Operation<InstanceName, Omit<InstanceDescription, "work"> & WireWork> = {
+  ...instanceRule("read", pendingWorkCost),
   async run(context, { machine, id }, { deadline }) {
     const { work, ...description } = await describeInstance(context, machine, id, deadline);
     return { ...description, ...toWireWork(work) };
   },
 };
 
-export const history: Operation<Named, { historyJson: string }> = {
-  permission: describe.permission,
-  lane: "machines",
-  cost: instanceReadCost,
+export const history: Operation<InstanceName, { historyJson: string }> = {
+  ...instanceRule("read", instanceReadCost),
   async run(context, { machine, id }, { deadline }) {
     return { historyJson: JSON.stringify(await readHistory(context, machine, id, deadline)) };
   },
 };
 
 export const list: Operation<InstanceQuery, { instances: readonly ListedInstance[]; next: string }> = {
-  permission: ({ machine }) => ({
-    kind: "some",
-    right: "read",
-    within: machine === "" ? machinePrefix : instancePrefix(machine),
-  }),
+  permission: instanceListPermission,
   lane: "machines",
   cost: pageCost,
   async run(context, query, { deadline }) {
@@ -63,13 +60,11 @@ export const Instance: Service<"Instance"> = {
   ReplaceState: replaceState,
 };
 
-function repairOperation<Request extends Named & { readonly stateJson?: string }>(
+function repairOperation<Request extends InstanceName & { readonly stateJson?: string }>(
   run: (context: RequestContext, request: Request, deadline: number) => Promise<repairs.RepairResult>,
 ): Operation<Request, repairs.RepairResult> {
   return {
-    permission: ({ machine, id }) => machinePermission("admin", machine, id),
-    lane: "machines",
-    cost: (request) => instanceWriteCost(request, request.stateJson?.length),
+    ...instanceRule("admin", (request) => instanceWriteCost(request, request.stateJson?.length)),
     run: (context, request, { deadline }) => run(context, request, deadline),
   };
 }

@@ -19,7 +19,7 @@ import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { importKeys } from "./import.ts";
 import { deleteState, execute, readState } from "./machines.ts";
-import { keyReadCost, keyWriteCost, pageCost, txnCost, txnLane } from "./costs.ts";
+import { keyReadCost, keyWriteRule, pageCost, txnCost, txnLane } from "./rules.ts";
 import { invalidArgument } from "../../store/base/error.ts";
 
 export const get: Operation<InputOf<"get">, OutputOf<"get">> = {
@@ -34,8 +34,7 @@ function toGetResponse(current: Current | undefined): OutputOf<"get"> {
 }
 
 export const put: Operation<writes.Put, OutputOf<"put">> = {
-  permission: ({ key }) => keyPermission("write", key),
-  cost: keyWriteCost,
+  ...keyWriteRule,
   acceptsIdempotencyKey: true,
   // This is not an `async` function, because that would cost several more allocations per put.
   run: afterIntents((context, input, { deadline }) => writes.put(context, input, deadline).then(toPutResponse)),
@@ -43,9 +42,7 @@ export const put: Operation<writes.Put, OutputOf<"put">> = {
 
 /** A put whose condition comes from a `WriteRequest`. */
 export const write: Operation<writes.Put & { readonly condition?: ExpectedContent | undefined }, OutputOf<"put">> = {
-  permission: put.permission,
-  allowsSafeRetry: true,
-  cost: keyWriteCost,
+  ...put,
   run(context, input, call) {
     const { condition } = input;
     if (condition?.kind === "revision" && condition.revision === "") {
@@ -60,8 +57,7 @@ function toPutResponse({ revision, version, created }: WriteResult): OutputOf<"p
 }
 
 export const remove: Operation<DeleteOptions & { key: string }, OutputOf<"delete">> = {
-  permission: ({ key }) => keyPermission("write", key),
-  cost: keyWriteCost,
+  ...keyWriteRule,
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, input, { deadline }) => {
     return { kind: "delete", deleted: await writes.remove(context, withCondition(input), deadline) };
@@ -79,9 +75,7 @@ export const deletePrefix: Operation<PrefixDeletion, DeletedPage> = {
 };
 
 export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compareAndSet">> = {
-  allowsSafeRetry: true,
-  permission: ({ key }) => keyPermission("write", key),
-  cost: keyWriteCost,
+  ...keyWriteRule,
   run: afterIntents(async (context, { key, expected, value }, call) => {
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
       throw invalidArgument("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
@@ -132,30 +126,25 @@ export const KV: Service<"KV"> = {
   Import: importKeys,
   List: list,
   CompareAndSet: {
-    allowsSafeRetry: true,
-    permission: ({ key, value }) => put.permission({ key, value }),
-    cost: keyWriteCost,
+    ...keyWriteRule,
     run: (context, { key, value, ...request }, call) =>
       compareAndSet.run(context, { key, value, expected: conditionOf(request) }, call),
   },
   Write: {
-    allowsSafeRetry: true,
-    permission: ({ key, value }) => put.permission({ key, value }),
-    cost: keyWriteCost,
+    ...keyWriteRule,
+    acceptsIdempotencyKey: true,
     run(context, { key, value, idempotencyKey, ...request }, call) {
       const [condition, expiry] = [conditionOf(request), expiryOf(request)];
       return write.run(context, { key, value, condition, expiry, idempotencyKey }, call);
     },
   },
   Txn: {
-    allowsSafeRetry: true,
     permission: (request) => txn.permission(txnOf(request)),
     lane: txnLane,
     cost: (request) => txnCost(txnOf(request)),
     run: async (context, request, call) => txnResponseOf(await txn.run(context, txnOf(request), call)),
   },
   TxnOnce: {
-    allowsSafeRetry: true,
     permission: (request) => (request.txn === null ? anyUser : txn.permission(txnOf(request.txn))),
     lane: txnLane,
     cost: (request) => (request.txn === null ? leastCost : txnCost(txnOf(request.txn))),

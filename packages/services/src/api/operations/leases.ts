@@ -11,7 +11,7 @@ import {
 } from "../../store/leases/lease.ts";
 import type { Put } from "../../store/writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
-import { keyWriteCost, pageCost } from "./costs.ts";
+import { keyWriteCost, keyWriteRule, pageCost } from "./rules.ts";
 import { expiryOf, type Uint64, parseUint64 } from "./fields.ts";
 import { put } from "./kv.ts";
 import { invalidArgument } from "../../store/base/error.ts";
@@ -55,12 +55,10 @@ export const Lease: Service<"Lease"> = {
   TimeToLive: timeToLive,
   List: list,
   Put: {
-    permission: ({ key, value }) => put.permission({ key, value }),
-    cost: keyWriteCost,
+    ...keyWriteRule,
     run: (context, request, call) => put.run(context, parseLeasedPut(request), call),
   },
   PutOnce: {
-    allowsSafeRetry: true,
     permission: (request) => (request.put === null ? anyUser : put.permission(request.put)),
     cost: (request) => (request.put === null ? leastCost : keyWriteCost(request.put)),
     async run(context, { idempotencyKey, put: request }, call) {

@@ -9,7 +9,7 @@ import { type MatchedState, type WaitRequest, waitForState, waitMsMax } from "..
 import type { WriteOptions } from "../../store/writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
-import { instanceReadCost, instanceWriteCost, pageCost, pendingWorkCost } from "./costs.ts";
+import { instanceReadCost, instanceRule, instanceWriteCost, pageCost, pendingWorkCost } from "./rules.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
 import { rootCauseOf } from "../../actors/effects/stacks.ts";
 
@@ -30,9 +30,7 @@ type WireState = Omit<StateEntry, "state" | "tag"> & { stateJson: string };
 type Counts = Record<"alarms" | "messages" | "effects", number>;
 
 export const execute: Operation<InputOf<"execute"> & WriteOptions, OutputOf<"execute">> = {
-  permission: ({ machine, id }) => machinePermission("execute", machine, id),
-  lane: "machines",
-  cost: (request) => instanceWriteCost(request, request.inputJson.length),
+  ...instanceRule("execute", (request) => instanceWriteCost(request, request.inputJson.length)),
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, { machine, id, transition, inputJson, condition, idempotencyKey }, call) => {
     const input = machines.parseInput(context, machine, inputJson);
@@ -43,9 +41,7 @@ export const execute: Operation<InputOf<"execute"> & WriteOptions, OutputOf<"exe
 };
 
 export const readState: Operation<Instance, OutputOf<"readState">> = {
-  permission: ({ machine, id }) => machinePermission("read", machine, id),
-  lane: "machines",
-  cost: instanceReadCost,
+  ...instanceRule("read", instanceReadCost),
   async run(context, { machine, id }, { deadline }) {
     const { state, revision, version } = await machines.readState(context, machine, id, deadline);
     return { kind: "readState", stateJson: JSON.stringify(state), revision: revision ?? "", version };
@@ -62,9 +58,7 @@ export const wait: Operation<WaitRequest, MatchedState> = {
 };
 
 export const deleteState: Operation<Instance & DeleteOptions, OutputOf<"deleteState">> = {
-  permission: ({ machine, id }) => machinePermission("write", machine, id),
-  lane: "machines",
-  cost: instanceWriteCost,
+  ...instanceRule("write", instanceWriteCost),
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, input, { deadline }) => {
     return { kind: "deleteState", deleted: await removeState(context, withCondition(input), deadline) };
@@ -93,9 +87,7 @@ export const listStatesWithWork: Operation<
     compared?: number;
   }
 > = {
-  permission: listStates.permission,
-  lane: "machines",
-  cost: pageCost,
+  ...listStates,
   async run(context, { pending, ...query }, { deadline }) {
     const { entries, next = "", compared } = await listInstances(context, query, deadline);
     const states = entries.map((entry) => ({
@@ -118,9 +110,7 @@ export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
 };
 
 export const listPending: Operation<Instance, WireWork> = {
-  permission: ({ machine, id }) => machinePermission("read", machine, id),
-  lane: "machines",
-  cost: pendingWorkCost,
+  ...instanceRule("read", pendingWorkCost),
   run: async (context, { machine, id }, { deadline }) =>
     toWireWork(await readPendingWork(context, machine, id, deadline)),
 };

@@ -1,7 +1,7 @@
 import { withTimeout } from "@quorate/primitives";
 import { OperationError } from "@quorate/replica";
 import { describeMembers, requireMembership } from "@quorate/replica/internal";
-import { administrator, anyUser, keyPermission, machinePermission } from "../../store/auth/context.ts";
+import { administrator, keyPermission, machinePermission } from "../../store/auth/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import { checkHealth } from "../../cluster/health/checks.ts";
 import { readyMsMax } from "../../cluster/health/readiness.ts";
@@ -13,12 +13,10 @@ import { listStoredMachines } from "../../cluster/stored-machines.ts";
 import { putState } from "../../actors/instances/put-state.ts";
 import type { Operation, Service } from "../operation.ts";
 import { backup, saveBackup } from "./backup.ts";
-import { instanceReadCost, instanceWriteCost, keyReadCost, pageCost } from "./costs.ts";
+import { instanceReadCost, instanceRule, instanceWriteCost, keyReadCost, localStatusRule, pageCost } from "./rules.ts";
 
 export const status: Operation<unknown, NodeStatus> = {
-  permission: () => anyUser,
-  isLocal: () => true,
-  lane: "control",
+  ...localStatusRule,
   run: async (context) => buildNodeStatus(context),
 };
 
@@ -92,9 +90,9 @@ export const Maintenance: Service<"Maintenance"> = {
   PutState: {
     // Restoring a state needs the admin permission, because it bypasses the transitions and can set alarms that run
     // them.
-    permission: ({ machine, id }) => machinePermission("admin", machine, id),
-    lane: "machines",
-    cost: (request) => instanceWriteCost(request, request.state.length + request.pendingWork.length),
+    ...instanceRule("admin", (request) =>
+      instanceWriteCost(request, request.state.length + request.pendingWork.length),
+    ),
     run: (context, request, { deadline }) => putState(context, request, deadline),
   },
 };

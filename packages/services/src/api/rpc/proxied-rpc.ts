@@ -12,25 +12,24 @@ import { heartbeatMs } from "./watch-stream.ts";
 /** The definition of an RPC, with its codecs. */
 export type Definition = (typeof lenient extends (service: Record<string, infer One>) => unknown ? One : never) & {};
 
-const { Effect, Failure, Instance, KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
+const { Effect, Watch } = definitions;
 
-const reads: ReadonlySet<string> = new Set(
-  [
-    [KV.Get, KV.List, Machine.Get, Machine.List, Machine.Alarms, Lease.TimeToLive, Lease.List, Lock.Holder],
-    [Machine.Pending, Failure.List, Instance.Describe, Instance.History, Instance.List],
-    [Cluster.MemberList, Cluster.MemberWatch, Cluster.ReconfigurationStatus],
-    [Maintenance.Backup, Maintenance.SaveBackup, Watch.Watch],
-  ]
-    .flat()
-    .map(({ path }) => path),
-);
+/** The RPCs that change nothing, so that repeating them is harmless. */
+export const readPathPattern: RegExp =
+  /\/(Get|\w*List|\w*Status|\w*Watch|Alarms|Pending|TimeToLive|Holder|Describe|History|WhoAmI|Fetch|Inspect|Examine|\w*Backup)$/;
 
 export function encodeProxiedRpc(name: string, method: Definition, request: unknown): ProxiedRequest<object> {
   const { path } = method;
   const decode = (response: Buffer): object => withMemberName(name, method.responseDeserialize(response));
   // The claims of a poll whose response was lost are released or time out (R34).
   const isRepeatable = path === Effect.Poll.path;
-  return { form: path, request: method.requestSerialize(request), isRead: reads.has(path), isRepeatable, decode };
+  return {
+    form: path,
+    request: method.requestSerialize(request),
+    isRead: readPathPattern.test(path),
+    isRepeatable,
+    decode,
+  };
 }
 
 /** The inverse of {@link encodeProxiedRpc}. `withHeader` adds the header to a response. */
@@ -94,7 +93,7 @@ export async function proxyStream(
     method.path === Watch.Watch.path ? [watchers.addStream(drain), relay.onTransfer(sendHeartbeat)] : [];
   const stopListening = stream.onClose(() => ended.abort());
   try {
-    if (!stream.isClosed()) await relay.stream(caller, method.path, client, reads.has(method.path));
+    if (!stream.isClosed()) await relay.stream(caller, method.path, client, readPathPattern.test(method.path));
   } catch (error) {
     if (!ended.signal.aborted) throw error;
   } finally {

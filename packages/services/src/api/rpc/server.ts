@@ -38,7 +38,7 @@ import { Maintenance } from "../operations/maintenance.ts";
 import { Standby } from "../operations/standby.ts";
 import { Pipeline, authorize, invalidRequestOperation } from "../pipeline.ts";
 import { type ReceivedOperation, isProxied } from "../proxied.ts";
-import { type Definition, decodeProxiedRpc, proxyStream, encodeProxiedRpc } from "./proxied-rpc.ts";
+import { type Definition, decodeProxiedRpc, encodeProxiedRpc, proxyStream, readPathPattern } from "./proxied-rpc.ts";
 import { memberWatchOperation } from "./member-watches.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
@@ -293,10 +293,6 @@ export class RpcServer {
 function peerVerificationOf({ caller }: RequestContext, rpc: RpcCall): Call["peer"] {
   return caller instanceof ProxiedClient ? undefined : rpc.peer;
 }
-
-/** The RPCs that change nothing, so that repeating them is harmless. */
-const readPathPattern =
-  /\/(Get|\w*List|\w*Status|\w*Watch|Alarms|Pending|TimeToLive|Holder|Describe|History|WhoAmI|Fetch|Inspect|Examine|\w*Backup)$/;
 
 function validateRequest({ path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);

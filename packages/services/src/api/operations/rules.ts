@@ -1,13 +1,46 @@
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import { type Cost, costOfRead, costOfWrite } from "../../store/admission/cost.ts";
 import type { LaneName } from "../../store/admission/gate.ts";
-import { instanceRegister, machinePrefix } from "../../store/base/instance-register.ts";
+import { anyUser, keyPermission, machinePermission } from "../../store/auth/context.ts";
+import type { RequiredPermission, Right } from "../../store/auth/rights.ts";
+import {
+  type InstanceName,
+  instancePrefix,
+  instanceRegister,
+  machinePrefix,
+} from "../../store/base/instance-register.ts";
 import { defaultEntries, entriesMax, keyPrefix } from "../../store/kv/list.ts";
+import type { Operation } from "../operation.ts";
 
-// The lanes and costs that several operations share.
+// The permissions, lanes and costs that several operations share.
 
-type Instance = { readonly machine: string; readonly id: string };
 type Steps = Pick<Txn<TxnStep>, "compare" | "success" | "failure">;
+
+/** For an operation that tells any user what this node knows, also during an outage. */
+export const localStatusRule: Omit<Operation<unknown, never>, "run"> = {
+  permission: () => anyUser,
+  isLocal: () => true,
+  lane: "control",
+};
+
+/** For an operation that writes the one key that it names. */
+export const keyWriteRule: Omit<Operation<{ readonly key: string }, never>, "run"> = {
+  permission: ({ key }) => keyPermission("write", key),
+  cost: keyWriteCost,
+};
+
+/** For an operation that needs a permission on the one instance that it names. */
+export function instanceRule<Input extends InstanceName>(
+  right: Right,
+  cost: (input: Input) => Cost,
+): Omit<Operation<Input, never>, "run"> {
+  return { permission: ({ machine, id }) => machinePermission(right, machine, id), lane: "machines", cost };
+}
+
+/** The permission to list the instances of a machine, or with an empty name those of all machines. */
+export function instanceListPermission({ machine }: { readonly machine: string }): RequiredPermission {
+  return { kind: "some", right: "read", within: machine === "" ? machinePrefix : instancePrefix(machine) };
+}
 
 export function keyReadCost({ key }: { readonly key: string }): Cost {
   return costOfRead([keyPrefix + key]);
@@ -17,16 +50,16 @@ export function keyWriteCost({ key, value }: { readonly key: string; readonly va
   return costOfWrite([keyPrefix + key], value?.length);
 }
 
-export function instanceReadCost({ machine, id }: Instance): Cost {
+export function instanceReadCost({ machine, id }: InstanceName): Cost {
   return costOfRead([instanceRegister(machine, id)]);
 }
 
 /** The cost of describing an instance's pending work, for which some of its receivers are read. */
-export function pendingWorkCost({ machine, id }: Instance): Cost {
+export function pendingWorkCost({ machine, id }: InstanceName): Cost {
   return costOfRead([instanceRegister(machine, id)], 1);
 }
 
-export function instanceWriteCost({ machine, id }: Instance, valueBytes = 0): Cost {
+export function instanceWriteCost({ machine, id }: InstanceName, valueBytes = 0): Cost {
   return costOfWrite([instanceRegister(machine, id)], valueBytes);
 }
 
