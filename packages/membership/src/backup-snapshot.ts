@@ -1,7 +1,7 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
 import type { ConfigurationHistory } from "./history.ts";
 import { type Configuration, type Stable, assertValidConfiguration, dataQuorum, withLineage } from "./configuration.ts";
-import { supports } from "./level.ts";
+import { supports, levelFields } from "./level.ts";
 
 /**
  * Returns the stores that snapshot their data for a backup when they adopt this configuration. Empty unless the
@@ -36,8 +36,7 @@ export function isValidSnapshot(configuration: Configuration, remained: Readonly
 export function withSnapshot(from: Stable, cut: readonly StoreId[], id: Configuration["id"]): Stable {
   const { epoch, members, level } = assertValidConfiguration(from);
   const next: Stable = { kind: "stable", epoch: epoch + 1, id, parent: from.id, members };
-  const leveled = level === undefined ? next : { ...next, level };
-  return withLineage(from, cut.length === 0 ? leveled : { ...leveled, cut });
+  return withLineage(from, { ...next, ...levelFields(level), ...(cut.length > 0 && { cut }) });
 }
 
 /**

@@ -39,10 +39,12 @@ export function recordStart(parent: Configuration, joint: Joint, { id, digest }:
     id,
     epoch: joint.epoch,
     ...(digest !== undefined && { digest }),
-    members: namesOf(joint.new),
-    added: namesOf(joint.new.filter((member) => before(member) === undefined || before(member)?.role === "suspended")),
-    removed: namesOf(joint.old.filter(({ store }) => !joint.new.some((member) => member.store === store))),
-    moved: namesOf(joint.new.filter((member) => (before(member) ?? member).address !== member.address)),
+    members: nodeNamesOf(joint.new),
+    added: nodeNamesOf(
+      joint.new.filter((member) => before(member) === undefined || before(member)?.role === "suspended"),
+    ),
+    removed: nodeNamesOf(joint.old.filter(({ store }) => !joint.new.some((member) => member.store === store))),
+    moved: nodeNamesOf(joint.new.filter((member) => (before(member) ?? member).address !== member.address)),
   };
   const changes = [...(parent.changes ?? []), record].slice(-recordedChangesMax);
   while (changes.length > 1 && JSON.stringify(changes).length > recordsLengthMax) changes.shift();
@@ -72,6 +74,7 @@ export function validateChanges(configuration: Configuration): string | undefine
     : `changes must be absent, or hold records with an id, an epoch of at most ${last} and a known cause`;
 }
 
-function namesOf(members: readonly Member[]): readonly NodeId[] {
+/** Returns the names of the members, in the same order. */
+export function nodeNamesOf(members: readonly Member[]): readonly NodeId[] {
   return members.map(({ node }) => node);
 }

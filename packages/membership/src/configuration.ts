@@ -20,18 +20,7 @@ import {
   votersIn,
 } from "./roles.ts";
 
-export type {
-  AbortReason,
-  ChangeRecord,
-  Configuration,
-  ConfigurationId,
-  Joint,
-  Lineage,
-  ConfigurationEntry,
-  Member,
-  NodeId,
-  Stable,
-} from "./configuration-types.ts";
+export type * from "./configuration-types.ts";
 
 /**
  * Returns the first configuration of a new cluster, with `self` as its only member. `level` defaults to the newest
@@ -96,11 +85,8 @@ export function failOver(from: Configuration, survivor: StoreId, id: Configurati
   assertValidConfiguration(from);
   assert(from.kind === "stable" && canFailOver(from.members), "a failover requires two voters and a witness");
   assert(findMemberIn(votersIn(from.members), survivor) !== undefined, "the survivor of a failover must be a voter");
-  return withLineage(from, {
-    kind: "stable",
-    ...successorFields(from, id),
-    members: withSoleVoter(from.members, survivor),
-  });
+  const members = withSoleVoter(from.members, survivor);
+  return withLineage(from, { kind: "stable", ...successorFields(from, id), members });
 }
 
 /** Returns the members with every voter except `survivor` suspended. */
@@ -209,36 +195,24 @@ export function membersNotIn(members: readonly Member[], stores: { has(store: St
 
 /** Returns whether two lists contain the same members, by name, store, address and role, in any order. */
 export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean {
-  return (
-    a.length === b.length &&
-    a.every(({ node, store, address, role }) =>
-      b.some(
-        (other) => other.node === node && other.store === store && other.address === address && other.role === role,
-      ),
-    )
-  );
-}
-
-/** Validates a member list. Returns an error message, or undefined if the list is valid. */
-export function validateMembers(members: readonly Member[]): string | undefined {
-  if (members.length === 0) return "a configuration must have at least one member";
-  return (
-    validateUniqueField(members, "node") ??
-    validateUniqueField(members, "store") ??
-    validateUniqueField(members, "address")
-  );
+  const isInB = ({ node, store, address, role }: Member): boolean =>
+    b.some((other) => other.node === node && other.store === store && other.address === address && other.role === role);
+  return a.length === b.length && a.every(isInB);
 }
 
 /**
- * Checks that no two members have the same value in a field. It compares all pairs, because this runs at every step of
- * a change, lists are short, and building a set would cost more.
+ * Validates a member list. Returns an error message, or undefined if the list is valid. It compares all pairs, because
+ * this runs at every step of a change, lists are short, and building a set would cost more.
  */
-function validateUniqueField(members: readonly Member[], field: "node" | "store" | "address"): string | undefined {
-  for (let index = 0; index < members.length; index++) {
-    const value = (members[index] as Member)[field];
-    if (value === "") return `a member must not have an empty ${field}`;
-    for (let other = 0; other < index; other++) {
-      if ((members[other] as Member)[field] === value) return `two members have the same ${field}: ${value}`;
+export function validateMembers(members: readonly Member[]): string | undefined {
+  if (members.length === 0) return "a configuration must have at least one member";
+  for (const field of ["node", "store", "address"] as const) {
+    for (let index = 0; index < members.length; index++) {
+      const value = (members[index] as Member)[field];
+      if (value === "") return `a member must not have an empty ${field}`;
+      for (let other = 0; other < index; other++) {
+        if ((members[other] as Member)[field] === value) return `two members have the same ${field}: ${value}`;
+      }
     }
   }
   return undefined;

@@ -32,6 +32,7 @@ export { pendingAssessment } from "./coordinator/assessing.ts";
 export { inFlightBatchNumbers, upgradeStepNames } from "./coordinator/change-state.ts";
 export { failoverLimits, heartbeatMs } from "./failover.ts";
 export { defaultRetainedEntries } from "./history.ts";
+export { isAtOrBelowBound } from "./keys.ts";
 export { levelFields, isOutdated } from "./level.ts";
 export { type MergeablePage, type MergedKey, lowestEndOf, mergePages, pageAbove } from "./merge-pages.ts";
 export { checkExpectedEpoch } from "./plan.ts";

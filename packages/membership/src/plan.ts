@@ -33,10 +33,8 @@ type Rejected = Extract<Plan, { readonly kind: "refused" }>;
 export function planChange(current: Configuration, request: ChangeRequest): Plan {
   if (current.kind === "joint") {
     const target = current.new.map(({ node }) => node).join(", ");
-    return rejectWith(
-      "RECONFIG_IN_PROGRESS",
-      `a membership change to ${target} has been in progress since epoch ${current.epoch}`,
-    );
+    const detail = `a membership change to ${target} has been in progress since epoch ${current.epoch}`;
+    return rejectWith("RECONFIG_IN_PROGRESS", detail);
   }
   const unmet = checkIdentity(current, request) ?? checkExpectedEpoch(current, request.expectedEpoch);
   if (unmet !== undefined) return unmet;
@@ -135,10 +133,8 @@ export function validateProbeResponse(
     return rejectWith("CLUSTER_ID_MISMATCH", `${label} belongs to cluster ${response.cluster}, not ${cluster}`);
   }
   if (response.version !== version) {
-    return rejectWith(
-      "STORE_MISMATCH",
-      `${label} uses wire and storage format version ${response.version}, but this cluster uses version ${version}`,
-    );
+    const detail = `${label} uses wire and storage format version ${response.version}, but this cluster uses version ${version}`;
+    return rejectWith("STORE_MISMATCH", detail);
   }
   const { level: known = 1 } = response;
   if (known < levelOf(current)) {
@@ -149,19 +145,15 @@ export function validateProbeResponse(
   const owner = findMember(current, response.store);
   if (owner !== undefined) {
     if (present?.store === owner.store && !replaced && response.node === target.node) return { kind: "member", member };
-    return rejectWith(
-      "MEMBER_EXISTS",
-      `${label} has store ${response.store}, which already belongs to member ${owner.node}`,
-    );
+    const detail = `${label} has store ${response.store}, which already belongs to member ${owner.node}`;
+    return rejectWith("MEMBER_EXISTS", detail);
   }
   if (response.node !== target.node) {
     return rejectWith("STORE_MISMATCH", `the node at ${target.address} is named ${response.node}, not ${target.node}`);
   }
   if (response.stage !== "blank" || response.cluster !== undefined) {
-    return rejectWith(
-      "STORE_MISMATCH",
-      `${label} must have a blank (empty) store to join, but the stage of its store ${response.store} is "${response.stage}"`,
-    );
+    const detail = `${label} must have a blank (empty) store to join, but the stage of its store ${response.store} is "${response.stage}"`;
+    return rejectWith("STORE_MISMATCH", detail);
   }
   if (response.role === "witness" && target.role !== "witness") {
     const detail = `${label} was started as a witness and cannot join as a voter; request the role witness, or restart it as a voter`;

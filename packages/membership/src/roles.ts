@@ -15,7 +15,7 @@ declare const votesOn: unique symbol;
 /** The members that vote on data (W1). Only `votersIn` and `votersOf` create this type. */
 export type Voters = readonly Member[] & { readonly [votesOn]: "data" };
 
-/** The members that vote on the configuration (W2). Only `decidersIn` and `decidersOf` create this type. */
+/** The members that vote on the configuration (W2). Only `decidersOf` creates this type. */
 export type Deciders = readonly Member[] & { readonly [votesOn]: "configuration" };
 
 /** Returns a member's role. */
@@ -54,14 +54,9 @@ function isVoter({ role }: Member): boolean {
   return role === undefined;
 }
 
-/** Returns the members of a list that vote on the configuration register, which is all of them. */
-function decidersIn(members: readonly Member[]): Deciders {
-  return members as Deciders;
-}
-
-/** Returns the members that choose the next configuration. In a joint configuration, those are the old ones (R10). */
+/** Returns the members that choose the next configuration, in all roles. In a joint configuration, the old ones (R10). */
 export function decidersOf(configuration: Configuration): Deciders {
-  return decidersIn(configuration.kind === "stable" ? configuration.members : configuration.old);
+  return (configuration.kind === "stable" ? configuration.members : configuration.old) as Deciders;
 }
 
 /** Returns the quorum system that requires a majority of each list of voters (W1). */

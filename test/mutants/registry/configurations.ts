@@ -255,8 +255,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
-        from: "  if ((isUnchanged && request.dryRun && wiped === undefined) ||",
-        to: "  if (isUnchanged ||",
+        from: "if (isUnchanged && request.dryRun && wiped === undefined)",
+        to: "if (isUnchanged)",
       },
     ],
     killer: byTest(
@@ -271,8 +271,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
-        from: "  if ((isUnchanged && request.dryRun && wiped === undefined) ||",
-        to: '  if ((onlyUpgrades && plan.kind !== "unchanged") || (isUnchanged && request.dryRun && wiped === undefined) ||',
+        from: "if (isUnchanged && request.dryRun && wiped === undefined)",
+        to: 'if ((onlyUpgrades && plan.kind !== "unchanged") || (isUnchanged && request.dryRun && wiped === undefined))',
       },
     ],
     killer: byTest("packages/replica/src/membership/witness-upgrade.test.ts", "a repeated upgrade changes nothing"),

@@ -38,8 +38,8 @@ export const newcomers: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/in-joint.ts",
-        from: 'if (task.kind !== "commit" || (phase !== undefined && phase !== jointPhases.commit)) return stage;',
-        to: 'if (task.kind !== "commit" || phase === jointPhases.consult) return stage;',
+        from: 'if (task.kind !== "commit" || (phase !== undefined && phase !== jointTasks.commit.phase)) return stage;',
+        to: 'if (task.kind !== "commit" || phase === jointTasks.consult.phase) return stage;',
       },
     ],
     killer: byTest(

@@ -161,8 +161,8 @@ export const recovery: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
-        from: "    if (onlyUpgrades) {",
-        to: '    if (plan.kind === "unchanged") {',
+        from: "    if (onlyUpgrades) return",
+        to: '    if (plan.kind === "unchanged") return',
       },
     ],
     killer: byTest("packages/replica/src/membership/witness-upgrade.test.ts", "keeps a voter suspended"),

@@ -11,7 +11,7 @@ import type {
   Progress,
   ScanPage,
 } from "../change.ts";
-import { type ChangeIdentity, changeOf } from "../change-record.ts";
+import { type ChangeIdentity, changeOf, nodeNamesOf } from "../change-record.ts";
 import { joiningMembersOf } from "../commit-rule.ts";
 import {
   type AbortReason,
@@ -96,8 +96,8 @@ export interface CopyBatch {
   readonly copies: Copies;
   /** The size of the keys and values. */
   readonly bytes: number;
-  /** The size of the copies that at least one store is missing. Default: `bytes`. */
-  readonly sentBytes?: number;
+  /** The size of the copies that at least one store is missing. */
+  readonly sentBytes: number;
   /** The copies that each store in the new set is missing. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
   /** The stores in the new set that have the entire batch on disk (R6). */
@@ -129,10 +129,11 @@ export interface BulkCopy {
   readonly slow: ReadonlySet<StoreId>;
   /** The batches in flight. */
   readonly batches: readonly CopyBatch[];
-  /** The keys that could not be copied and still have to be rewritten by a Paxos round. */
-  readonly rounds: ReadonlySet<string>;
-  /** The approximate size of each of those keys and its value. It may also have keys that are finished. */
-  readonly roundBytes?: ReadonlyMap<string, number>;
+  /**
+   * The keys that could not be copied and still have to be rewritten by a Paxos round, each with the approximate size
+   * of the key and its value.
+   */
+  readonly rounds: ReadonlyMap<string, number>;
   /** The number of Paxos rounds for keys that could not be copied, both pending and finished. */
   readonly roundsTotal: number;
   /** When one of `rounds` last finished, or a range was last merged while there were none. */
@@ -176,14 +177,7 @@ export type JointTask =
   | { readonly kind: "abort"; readonly reason: AbortReason };
 
 /** The progress counters of a catch-up. */
-export interface CatchUpCounters {
-  /** The number of keys processed so far. */
-  readonly keysDone: number;
-  /** The estimated total number of keys. */
-  readonly keysTotal: number;
-  /** The bytes of keys and values copied so far. */
-  readonly bytesDone: number;
-}
+export type CatchUpCounters = Pick<Progress, "keysDone" | "keysTotal" | "bytesDone">;
 
 /** The stage between the choice of the joint configuration and the choice of its successor. */
 export interface InJoint extends CatchUpCounters {
@@ -240,12 +234,10 @@ export interface Finished {
   /** The final progress report. */
   readonly progress: Progress;
   /**
-   * The effect that makes the coordinator's own store adopt a configuration that removes it. It comes last, because the
-   * store then stops voting.
+   * The attempts to tell stores of their removal, to which no response is awaited. The coordinator's own store comes
+   * last, because it then stops voting.
    */
-  readonly farewell: Effect | undefined;
-  /** The last attempts to tell other stores of their removal. No response is awaited. */
-  readonly notifications?: readonly Effect[];
+  readonly lastEffects: readonly Effect[];
 }
 
 /** The steps of a format level upgrade, in order (R26). */
@@ -352,8 +344,8 @@ export function stepName({ stage }: ChangeState): StepName {
     case "entering":
       return stage.aborting ? "reconfig-consult" : "reconfig-decide-joint";
     case "joint":
-      if (stage.task.kind === "bulk-copy") return hasMergedRange(stage.task) ? "reconfig-copy" : "reconfig-list";
-      return jointSteps[stage.task.kind];
+      if (stage.task.kind === "bulk-copy" && !hasMergedRange(stage.task)) return "reconfig-list";
+      return jointTasks[stage.task.kind].step;
     case "leaving":
       if (stage.step === "retire") return "reconfig-retire";
       if (stage.aborted !== undefined) return "reconfig-adopt-abort";
@@ -375,7 +367,7 @@ export function progressOf({ stage }: ChangeState): Progress {
     case "joint": {
       const { configuration } = stage.link;
       const { kind } = stage.task;
-      const progress = jointProgress(jointPhases[kind], configuration.epoch, configuration, stage);
+      const progress = jointProgress(jointTasks[kind].phase, configuration.epoch, configuration, stage);
       return kind === "abort" ? { ...progress, isAborting: true } : progress;
     }
     case "leaving": {
@@ -392,11 +384,14 @@ export function progressOf({ stage }: ChangeState): Progress {
   }
 }
 
+/** Returns the catch-up by copying, if it is running. */
+export function bulkCopyOf({ stage }: ChangeState): BulkCopy | undefined {
+  return stage.kind === "joint" && stage.task.kind === "bulk-copy" ? stage.task : undefined;
+}
+
 /** Returns the numbers of the copy batches that are in flight. */
-export function inFlightBatchNumbers({ stage }: ChangeState): readonly number[] {
-  return stage.kind === "joint" && stage.task.kind === "bulk-copy"
-    ? stage.task.batches.map(({ number }) => number)
-    : [];
+export function inFlightBatchNumbers(state: ChangeState): readonly number[] {
+  return bulkCopyOf(state)?.batches.map(({ number }) => number) ?? [];
 }
 
 /** Returns the task that commits the change, which starts once all data has been copied. */
@@ -420,24 +415,15 @@ export function leavingMembersOf({ joint, link }: Leaving): readonly Member[] {
   return membersNotIn([...joint.old, ...joint.new], new Set(storesIn(link.configuration.members)));
 }
 
-const jointSteps = {
-  consult: "reconfig-consult",
-  adopt: "reconfig-adopt-joint",
-  list: "reconfig-list",
-  "identity-rounds": "reconfig-copy",
-  commit: "reconfig-decide-stable",
-  abort: "reconfig-decide-abort",
-} as const satisfies Record<Exclude<JointTask["kind"], "bulk-copy">, StepName>;
-
-/** The phase reported for each task of the joint stage. */
-export const jointPhases: Readonly<Record<JointTask["kind"], Phase>> = {
-  consult: "JOINT",
-  adopt: "JOINT",
-  list: "CATCH_UP",
-  "identity-rounds": "CATCH_UP",
-  "bulk-copy": "CATCH_UP",
-  commit: "COMMITTING",
-  abort: "COMMITTING",
+/** The step and the phase that are reported for each task of the joint stage. */
+export const jointTasks: Readonly<Record<JointTask["kind"], { readonly step: StepName; readonly phase: Phase }>> = {
+  consult: { step: "reconfig-consult", phase: "JOINT" },
+  adopt: { step: "reconfig-adopt-joint", phase: "JOINT" },
+  list: { step: "reconfig-list", phase: "CATCH_UP" },
+  "identity-rounds": { step: "reconfig-copy", phase: "CATCH_UP" },
+  "bulk-copy": { step: "reconfig-copy", phase: "CATCH_UP" },
+  commit: { step: "reconfig-decide-stable", phase: "COMMITTING" },
+  abort: { step: "reconfig-decide-abort", phase: "COMMITTING" },
 };
 
 const upgradePhases: Readonly<Record<UpgradeTask["kind"], Phase>> = {
@@ -467,8 +453,4 @@ function makeProgress(
 function jointProgress(phase: Phase, epoch: number, joint: Joint, counters: CatchUpCounters): Progress {
   const change = changeOf(joint);
   return { ...makeProgress(phase, epoch, nodeNamesOf(joint.new), counters), ...(change && { changeId: change.id }) };
-}
-
-function nodeNamesOf(members: readonly Member[]): readonly NodeId[] {
-  return members.map(({ node }) => node);
 }

@@ -15,9 +15,10 @@ import {
   inFlightBatchNumbers,
   zeroCounters,
   progressOf,
+  bulkCopyOf,
 } from "./change-state.ts";
 import { checkChangeLimits, checkChangeRequest } from "./option-names.ts";
-import { type ConfigurationEntry, assertValidConfiguration, levelOf, membersOf } from "../configuration.ts";
+import { type ConfigurationEntry, assertValidConfiguration, levelOf } from "../configuration.ts";
 import { advanceEntering, enteringEffects, handleEnteringEvent } from "./enter-joint.ts";
 import { advanceJoint, beginJoint, jointEffects, handleJointEvent } from "./in-joint.ts";
 import { advanceLeaving, leavingEffects, handleLeavingEvent } from "./leave-joint.ts";
@@ -34,6 +35,26 @@ export interface ChangeStep {
   readonly state: ChangeState;
   /** The actions that the host must perform, in order. */
   readonly effects: readonly Effect[];
+}
+
+/** What a stage does with an event, how it advances without one, and which of its effects are outstanding. */
+interface StageRules<Stage extends ChangeStage> {
+  handle(state: ChangeState, stage: Stage, event: ChangeEvent): ChangeStage;
+  advance(state: ChangeState, stage: Stage): ChangeStage;
+  effects(state: ChangeState, stage: Stage): readonly Effect[];
+}
+
+const stageRules: { readonly [Stage in ChangeStage as Stage["kind"]]: StageRules<Stage> } = {
+  probing: { handle: handleProbingEvent, advance: advanceProbing, effects: probingEffects },
+  entering: { handle: handleEnteringEvent, advance: advanceEntering, effects: (_, stage) => enteringEffects(stage) },
+  joint: { handle: handleJointEvent, advance: advanceJoint, effects: jointEffects },
+  leaving: { handle: handleLeavingEvent, advance: advanceLeaving, effects: leavingEffects },
+  upgrading: { handle: handleUpgradeEvent, advance: advanceUpgrading, effects: (_, stage) => upgradingEffects(stage) },
+  finished: { handle: (_, stage) => stage, advance: (_, stage) => stage, effects: () => [] },
+};
+
+function rulesOf({ stage }: ChangeState): StageRules<ChangeStage> {
+  return stageRules[stage.kind];
 }
 
 /** A bulk copy requests more Paxos rounds, for keys that it cannot copy, each time this many have finished. */
@@ -60,6 +81,7 @@ interface CoordinatorOptions {
 }
 
 const coordinatorOptionNames = { self: true, ids: true, limits: true, now: true, isAssessed: true };
+const beginOptionNames = { current: true, since: true, request: true, cluster: true, version: true };
 
 /** Options for {@link beginChange}. */
 export interface BeginChange extends CoordinatorOptions {
@@ -92,14 +114,7 @@ export interface ResumeChange extends CoordinatorOptions {
  * requested, success is still reported only after a majority confirms that it has adopted the configuration (R11).
  */
 export function beginChange(options: BeginChange): ChangeStep {
-  checkOptions(options, {
-    ...coordinatorOptionNames,
-    current: true,
-    since: true,
-    request: true,
-    cluster: true,
-    version: true,
-  });
+  checkOptions(options, { ...coordinatorOptionNames, ...beginOptionNames });
   checkChangeLimits(options.limits, "limits");
   checkChangeRequest(options.request);
   return startCoordinator(options, planFirstStage(options));
@@ -112,22 +127,18 @@ function planFirstStage(options: BeginChange): ChangeStage {
   const target = request.target.map(({ node }) => node);
   const progress: Progress = { phase: "PROBING", epoch: configuration.epoch, ...zeroCounters, target };
   if (plan.kind === "refused") return createFinalStage(plan, progress);
+  assert(configuration.kind === "stable", "a change is planned only in a stable configuration");
+  const current: StableEntry = { configuration, ballot: link.ballot };
   // An upgrade keeps every role. Any other request for the same members restores a suspended voter (R12).
-  const onlyUpgrades = request.upgrade === true && listsSameMembers(membersOf(configuration), plan.entries);
+  const onlyUpgrades = request.upgrade === true && listsSameMembers(configuration.members, plan.entries);
   const isUnchanged = plan.kind === "unchanged" || onlyUpgrades;
-  if (request.upgrade === true && configuration.kind === "stable" && levelOf(configuration) < newestLevel) {
-    if (onlyUpgrades) {
-      const current: StableEntry = { configuration, ballot: link.ballot };
-      return beginUpgrade(options, current, request.dryRun);
-    }
+  if (request.upgrade === true && levelOf(configuration) < newestLevel) {
+    if (onlyUpgrades) return beginUpgrade(options, current, request.dryRun);
     const detail = "the format level and the members cannot change in the same request; change one, then the other";
     return createFinalStage({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress);
   }
   const wiped = request.replaceWiped === true && !onlyUpgrades ? { isOpen: true, isDryRun: request.dryRun } : undefined;
-  if ((isUnchanged && request.dryRun && wiped === undefined) || configuration.kind !== "stable") {
-    return createFinalStage({ kind: "done", link }, progress);
-  }
-  const current: StableEntry = { configuration, ballot: link.ballot };
+  if (isUnchanged && request.dryRun && wiped === undefined) return createFinalStage({ kind: "done", link }, progress);
   return {
     kind: "probing",
     current,
@@ -169,7 +180,11 @@ export function stepChange(state: ChangeState, event: ChangeEvent | AssessedEven
     nowMs,
     stage: discountCoordinatorPause(state.stage, nowMs - state.nowMs, state.limits),
   };
-  const after = { ...current, stage: applyEvent(current, event) };
+  const stage =
+    event.kind === "assessed"
+      ? recordAssessment(current, event)
+      : rulesOf(current).handle(current, current.stage, event);
+  const after = { ...current, stage };
   assertInvariants(state, after);
   return emitEffects(advance(after));
 }
@@ -193,52 +208,14 @@ function startCoordinator(options: BeginChange | ResumeChange, stage: ChangeStag
   return emitEffects(advance(state));
 }
 
-function applyEvent(state: ChangeState, event: ChangeEvent | AssessedEvent): ChangeStage {
-  if (event.kind === "assessed") return recordAssessment(state, event);
-  const { stage } = state;
-  switch (stage.kind) {
-    case "probing":
-      return handleProbingEvent(state, stage, event);
-    case "entering":
-      return handleEnteringEvent(state, stage, event);
-    case "joint":
-      return handleJointEvent(state, stage, event);
-    case "leaving":
-      return handleLeavingEvent(state, stage, event);
-    case "upgrading":
-      return handleUpgradeEvent(state, stage, event);
-    case "finished":
-      return stage;
-  }
-}
-
 /** Advances through all steps that need no further event. */
-function advance(state: ChangeState): ChangeState {
-  let before = state;
-  for (;;) {
-    const stage = advanceOnce(before);
+function advance(initial: ChangeState): ChangeState {
+  for (let before = initial; ;) {
+    const stage = rulesOf(before).advance(before, before.stage);
     if (stage === before.stage) return before;
     const after = { ...before, stage };
     assertInvariants(before, after);
     before = after;
-  }
-}
-
-function advanceOnce(state: ChangeState): ChangeStage {
-  const { stage } = state;
-  switch (stage.kind) {
-    case "probing":
-      return advanceProbing(state, stage);
-    case "entering":
-      return advanceEntering(state, stage);
-    case "joint":
-      return advanceJoint(state, stage);
-    case "leaving":
-      return advanceLeaving(state, stage);
-    case "upgrading":
-      return advanceUpgrading(state, stage);
-    case "finished":
-      return stage;
   }
 }
 
@@ -251,18 +228,14 @@ function emitEffects(state: ChangeState): ChangeStep {
   const reported = isRejection || sameProgress(state.reported, progress) ? state.reported : progress;
   if (reported !== state.reported) effects.push({ kind: "progress", progress });
   const asked = new Map<string, RetryState>();
-  for (const effect of outstandingEffects(state)) {
+  for (const effect of rulesOf(state).effects(state, stage)) {
     const effectKey = effectKeyOf(state, effect);
     const last = state.asked.get(effectKey);
     const isDue = last === undefined || nowMs - last.atMs >= last.pauseMs;
     if (isDue) effects.push(effect);
     asked.set(effectKey, isDue ? { atMs: nowMs, pauseMs: retryIntervalMs(state, effect, last) } : last);
   }
-  if (stage.kind === "finished") {
-    effects.push(...(stage.notifications ?? []));
-    if (stage.farewell !== undefined) effects.push(stage.farewell);
-    effects.push({ kind: "finish", result: stage.result });
-  }
+  if (stage.kind === "finished") effects.push(...stage.lastEffects, { kind: "finish", result: stage.result });
   return { state: { ...state, asked, reported }, effects };
 }
 
@@ -285,24 +258,6 @@ function copyBatchEffectKey(store: StoreId, batch: number): string {
   return `fill ${store} ${batch}`;
 }
 
-function outstandingEffects(state: ChangeState): readonly Effect[] {
-  const { stage } = state;
-  switch (stage.kind) {
-    case "probing":
-      return probingEffects(state, stage);
-    case "entering":
-      return enteringEffects(stage);
-    case "joint":
-      return jointEffects(state, stage);
-    case "leaving":
-      return leavingEffects(state, stage);
-    case "upgrading":
-      return upgradingEffects(stage);
-    case "finished":
-      return [];
-  }
-}
-
 /** Returns the key that identifies repeats of an effect. A repeat is emitted only after the retry interval. */
 function effectKeyOf(state: ChangeState, effect: Effect): string {
   switch (effect.kind) {
@@ -311,7 +266,7 @@ function effectKeyOf(state: ChangeState, effect: Effect): string {
     case "announce":
       // New progress is announced immediately, and a plain heartbeat only when it is due. Copying advances many times
       // per second, so its progress waits for the heartbeat.
-      return `announce ${effect.member.store} ${effect.member.address} ${effect.progress.phase} ${isBulkCopying(state) ? "" : effect.progress.keysDone}`;
+      return `announce ${effect.member.store} ${effect.member.address} ${effect.progress.phase} ${bulkCopyOf(state) ? "" : effect.progress.keysDone}`;
     case "consult":
       return `consult ${effect.epoch}`;
     case "decide":
@@ -344,23 +299,12 @@ function effectKeyOf(state: ChangeState, effect: Effect): string {
  * stragglers.
  */
 function copyEffectKey(state: ChangeState): string {
-  const { stage } = state;
-  if (stage.kind !== "joint" || stage.task.kind !== "bulk-copy") return `after ${progressOf(state).keysDone}`;
-  const { rounds, roundsTotal } = stage.task;
+  const task = bulkCopyOf(state);
+  if (task === undefined) return `after ${progressOf(state).keysDone}`;
+  const { rounds, roundsTotal } = task;
   return `of ${roundsTotal} after ${Math.floor((roundsTotal - rounds.size) / roundsPerRefill)}`;
 }
 
-function isBulkCopying({ stage }: ChangeState): boolean {
-  return stage.kind === "joint" && stage.task.kind === "bulk-copy";
-}
-
 function sameProgress(a: Progress | undefined, b: Progress): boolean {
-  return (
-    a !== undefined &&
-    a.phase === b.phase &&
-    a.epoch === b.epoch &&
-    a.keysDone === b.keysDone &&
-    a.bytesDone === b.bytesDone &&
-    a.keysTotal === b.keysTotal
-  );
+  return (["phase", "epoch", "keysDone", "bytesDone", "keysTotal"] as const).every((field) => a?.[field] === b[field]);
 }

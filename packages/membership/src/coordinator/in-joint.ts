@@ -10,7 +10,7 @@ import {
   type JointEntry,
   type JointTask,
   beginCommitting,
-  jointPhases,
+  jointTasks,
   zeroCounters,
   requiredCopyTargets,
   progressOf,
@@ -168,7 +168,7 @@ function recordDiskState(stage: InJoint, { store, isFull = false }: EventOf<"rea
  */
 function handleHeartbeatResponse(stage: InJoint, { store, phase }: EventOf<"reached">): InJoint {
   const { task } = stage;
-  if (task.kind !== "commit" || (phase !== undefined && phase !== jointPhases.commit)) return stage;
+  if (task.kind !== "commit" || (phase !== undefined && phase !== jointTasks.commit.phase)) return stage;
   return { ...stage, task: { ...task, answered: new Set(task.answered).add(store) } };
 }
 

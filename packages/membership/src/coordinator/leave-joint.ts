@@ -105,7 +105,9 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
       const isAwaited = missing.some(({ store }) => stage.silent?.has(store) !== true);
       if (isAwaited && !isGracePeriodOver(state, stage.sinceMs ?? state.nowMs)) return stage;
       const notifications = isAwaited ? [] : leavingEffects(state, stage);
-      return { ...finishLeaving(state, stage), notifications };
+      const own = leavingMembersOf(stage).find(({ store }) => store === state.self);
+      const farewell: Effect[] = own === undefined ? [] : [{ kind: "adopt", link: stage.link, member: own }];
+      return { ...finishLeaving(state, stage), lastEffects: [...notifications, ...farewell] };
     }
   }
 }
@@ -144,12 +146,10 @@ function otherLeavingMembers({ self }: ChangeState, stage: Leaving): readonly Me
 
 function finishLeaving(state: ChangeState, stage: Leaving): Finished {
   const { link, aborted } = stage;
-  const own = leavingMembersOf(stage).find(({ store }) => store === state.self);
-  const farewell: Effect | undefined = own && { kind: "adopt", link, member: own };
   const late = membersNotIn(link.configuration.members, stage.adopted);
-  if (aborted === undefined) return finishSuccessfully(state, link, late, farewell);
+  if (aborted === undefined) return finishSuccessfully(state, link, late);
   const detail = `the membership change was aborted ${aborted}; the cluster keeps its previous members`;
-  return createFinalStage({ kind: "aborted", link, detail }, { ...progressOf(state), phase: "ABORTED" }, farewell);
+  return createFinalStage({ kind: "aborted", link, detail }, { ...progressOf(state), phase: "ABORTED" });
 }
 
 /**

@@ -29,7 +29,7 @@ function mergeAndDescribe(pages: Readonly<Record<string, ScanPage>>) {
     keys.map((key, index) => `${key}${ballots[index]?.counter}`).join(" ");
   return {
     bound,
-    rounds,
+    rounds: [...rounds.keys()],
     bytes,
     copies: formatCopies(copies),
     lacking: [...lacking].map(([store, lacks]) => `${store}: ${formatCopies(lacks)}`),

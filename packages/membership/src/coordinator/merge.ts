@@ -16,11 +16,9 @@ export interface MergedRange {
   readonly lacking: ReadonlyMap<StoreId, Copies>;
   /**
    * The keys whose highest ballot appeared only in pages without values, only with a transaction record (M10), or in too
-   * few stores (R43). They must be rewritten by a Paxos round.
+   * few stores (R43). They must be rewritten by a Paxos round. Each has the approximate size of the key and its value.
    */
-  readonly rounds: readonly string[];
-  /** The approximate size of each of those keys and its value. */
-  readonly roundBytes: readonly number[];
+  readonly rounds: ReadonlyMap<string, number>;
   /** Whether the pages of more stores could prove one of those values chosen (R43). */
   readonly lacksProof: boolean;
   /** The approximate size of the keys and values in `copies`. */
@@ -50,7 +48,7 @@ export function mergeScanPages(
   const recorded = new Map([...pages].map(([store, page]) => [store, new Set(page.recorded)]));
   const lacking = new Map([...pages.keys()].map((store) => [store, emptyColumns()]));
   const copies = emptyColumns();
-  const [rounds, roundBytes] = [[] as string[], [] as number[]];
+  const rounds = new Map<string, number>();
   let [bytes, sentBytes, loadBytes] = [0, 0, 0];
   let previous: string | undefined;
   let lacksProof = false;
@@ -71,17 +69,15 @@ export function mergeScanPages(
     previous = key;
     if (isSent) loadBytes += size;
     lacksProof ||= !isProven && found !== undefined;
-    if (value === undefined) {
-      rounds.push(key);
-      roundBytes.push(size);
-    } else {
+    if (value === undefined) rounds.set(key, size);
+    else {
       append(copies, key, ballot, value);
       bytes += size;
       if (isSent) sentBytes += size;
       for (const [store, missing] of lacking) if (!finished.includes(store)) append(missing, key, ballot, value);
     }
   }
-  return { bound, copies, lacking, rounds, roundBytes, lacksProof, bytes, sentBytes };
+  return { bound, copies, lacking, rounds, lacksProof, bytes, sentBytes };
 }
 
 /** Whether every copy goes to a store that was not scanned: an added one, or one that the new majority needs. */

@@ -1,15 +1,11 @@
-import type { ChangeRejection, ChangeResult, Effect, Progress } from "../change.ts";
+import type { ChangeRejection, ChangeResult, Progress } from "../change.ts";
 import type { Configuration, ConfigurationEntry, Member } from "../configuration.ts";
 import { type ChangeState, type Finished, progressOf } from "./change-state.ts";
 
 /** Returns the final stage of a change. A change that succeeded is in the phase DONE. */
-export function createFinalStage(result: ChangeResult, progress: Progress, farewell?: Effect): Finished {
-  return {
-    kind: "finished",
-    result,
-    progress: result.kind === "done" ? { ...progress, phase: "DONE" } : progress,
-    farewell,
-  };
+export function createFinalStage(result: ChangeResult, progress: Progress): Finished {
+  const phase = result.kind === "done" ? "DONE" : progress.phase;
+  return { kind: "finished", result, progress: { ...progress, phase }, lastEffects: [] };
 }
 
 export function finishChange(state: ChangeState, result: ChangeResult): Finished {
@@ -26,14 +22,9 @@ export function finishUnchanged(state: ChangeState, link: ConfigurationEntry): F
 }
 
 /** Ends a change that a majority has adopted, and reports the `late` members that have not (R11). */
-export function finishSuccessfully(
-  state: ChangeState,
-  link: ConfigurationEntry,
-  late: readonly Member[],
-  farewell?: Effect,
-): Finished {
+export function finishSuccessfully(state: ChangeState, link: ConfigurationEntry, late: readonly Member[]): Finished {
   const silent = late.length === 0 ? {} : { silent: late.map(({ node }) => node) };
-  return createFinalStage({ kind: "done", link }, { ...progressOf(state), ...silent }, farewell);
+  return createFinalStage({ kind: "done", link }, { ...progressOf(state), ...silent });
 }
 
 /** Ends a change whose outcome is unknown, because the cluster is already several epochs ahead. */
