@@ -63,6 +63,9 @@ const links: readonly ConfigurationEntry[] = [
 
 const copies: Copies = { keys: [keys[0], keys[1]], ballots: [ballot, highBallot], values: [value, empty] };
 
+const digest = { ...copies, values: undefined };
+const noCopies: Copies = { keys: [], ballots: [], values: [] };
+
 function buildAnnouncement(phase: Phase): Announcement {
   const target = members.map(({ node }) => node);
   return { kind: "announce", progress: { phase, epoch: 2, keysDone: 10, keysTotal: 10_000, bytesDone: 1_440, target } };
@@ -128,7 +131,7 @@ const requests: Samples<RequestBody> = {
   ],
   fill: [
     { kind: "fill", copies },
-    { kind: "fill", copies: { keys: [], ballots: [], values: [] } },
+    { kind: "fill", copies: noCopies },
   ],
   install: [
     { kind: "install", link: { configuration: first, ballot } },
@@ -205,16 +208,8 @@ const requests: Samples<RequestBody> = {
     { kind: "forget", ids: [] },
   ],
   pause: [
-    {
-      kind: "pause",
-      process: ballot.proposer,
-      id: 2 ** 33,
-      from: keys[0],
-      end: keys[2],
-      ttlMs: 30,
-      shouldPassOn: true,
-    },
-    { kind: "pause", process: ballot.proposer, id: 1, from: "", end: undefined, ttlMs: 0, shouldPassOn: false },
+    { kind: "pause", process, id: 2 ** 33, from: keys[0], end: keys[2], ttlMs: 30, shouldPassOn: true },
+    { kind: "pause", process, id: 1, from: "", end: undefined, ttlMs: 0, shouldPassOn: false },
   ],
   view: [
     { kind: "view", list: "0123456789abcdef01234567", from: keys[0], end: keys[2], entriesMax: 1_000 },
@@ -258,14 +253,14 @@ const answers: Samples<ResponseBody> = {
     { kind: "same", standing: behind },
   ],
   differs: [
-    { kind: "differs", page: { ...copies, values: undefined, end: keys[3], total: 7 }, standing: upToDate },
+    { kind: "differs", page: { ...digest, end: keys[3], total: 7 }, standing: upToDate },
     { kind: "differs", page: { keys: [], ballots: [], values: undefined, end: undefined, total: 0 }, standing: behind },
   ],
   fetched: [
     { kind: "fetched", copies, recorded: [keys[3]] },
     { kind: "fetched", copies },
-    { kind: "fetched", copies: { keys: [], ballots: [], values: [] }, recorded: [keys[0], keys[1]] },
-    { kind: "fetched", copies: { keys: [], ballots: [], values: [] } },
+    { kind: "fetched", copies: noCopies, recorded: [keys[0], keys[1]] },
+    { kind: "fetched", copies: noCopies },
   ],
   told: [
     { kind: "told", number: 7, after: 0, upTo: Number.MAX_SAFE_INTEGER, keys: copies.keys, ballots: copies.ballots },
@@ -331,19 +326,10 @@ const answers: Samples<ResponseBody> = {
   ],
   scanned: [
     { kind: "scanned", page: { ...copies, end: undefined, total: 2, recorded: [keys[1]] } },
-    { kind: "scanned", page: { ...copies, values: undefined, end: keys[3], total: 2, recorded: copies.keys } },
+    { kind: "scanned", page: { ...digest, end: keys[3], total: 2, recorded: copies.keys } },
     { kind: "scanned", page: { ...copies, end: undefined, total: 2 } },
-    {
-      kind: "scanned",
-      page: {
-        ...copies,
-        values: undefined,
-        sizes: copies.values.map(({ length }) => length),
-        end: undefined,
-        total: 2,
-      },
-    },
-    { kind: "scanned", page: { ...copies, values: undefined, end: keys[3], total: Number.MAX_SAFE_INTEGER } },
+    { kind: "scanned", page: { ...digest, sizes: [value.length, empty.length], end: undefined, total: 2 } },
+    { kind: "scanned", page: { ...digest, end: keys[3], total: Number.MAX_SAFE_INTEGER } },
     { kind: "scanned", page: { keys: [], ballots: [], values: [], end: "", total: 0 } },
     { kind: "scanned", page: { keys: [], ballots: [], values: undefined, end: undefined, total: 0 } },
     { kind: "scanned", page: { keys: [], ballots: [], values: undefined, end: undefined, total: 9, sum: 2 ** 52 - 1 } },

@@ -41,10 +41,10 @@ type StoreRule =
   | "Index"
   | "Optional methods";
 
-/** Declares one test of a rule, which receives a new, unopened store. */
-export type StoreTest = (rule: StoreRule, name: string, body: StoreTestBody) => void;
+/** Declares one test of a rule, which receives a new store. That is open, unless the test is about opening it. */
+export type StoreTest = (title: `${StoreRule}: ${string}`, body: StoreTestBody) => void;
 
-export type StoreTestBody = (subject: StoreUnderTest, store: AcceptorStore) => Promise<void>;
+export type StoreTestBody = (store: AcceptorStore, subject: StoreUnderTest) => Promise<void>;
 
 export const empty: StoreBatch = { registers: [], meta: [], counter: 0, registersTotal: 0 };
 

@@ -21,9 +21,7 @@ export function expect(actual: unknown, label = "the result"): { toEqual(wanted:
 }
 
 /** The UTF-8 bytes of a text. */
-export function bytesOf(text: string): Uint8Array {
-  return encodeText(text);
-}
+export const bytesOf: (text: string) => Uint8Array = encodeText;
 
 /** A deterministic, unsorted list of distinct keys of mixed lengths and scripts. */
 export function sampleKeys(count: number): string[] {

@@ -14,20 +14,14 @@ import {
 
 /** Tests a store's guarantees for single registers. */
 export function declareRegisterTests(test: StoreTest): void {
-  test(
-    "Records",
-    "get returns registers in the order of the keys, and undefined for a missing key",
-    async (_subject, store) => {
-      await store.open();
-      const [a, b] = [acceptedRegister(1, "a"), acceptedRegister(2, "b")];
-      await store.write({ ...empty, registers: Object.entries({ a, b }), registersTotal: 2 });
-      expect(await store.get(["b", "none", "a", "b"])).toEqual([b, undefined, a, b]);
-      expect(await store.get([])).toEqual([]);
-    },
-  );
+  test("Records: get returns registers in the order of the keys, and undefined for a missing key", async (store) => {
+    const [a, b] = [acceptedRegister(1, "a"), acceptedRegister(2, "b")];
+    await store.write({ ...empty, registers: Object.entries({ a, b }), registersTotal: 2 });
+    expect(await store.get(["b", "none", "a", "b"])).toEqual([b, undefined, a, b]);
+    expect(await store.get([])).toEqual([]);
+  });
 
-  test("Records", "every form of register is unchanged after the store is reopened", async (subject, store) => {
-    await store.open();
+  test("Records: every form of register is unchanged after the store is reopened", async (store, subject) => {
     const register = acceptedRegister(3, "value");
     const high = { epoch: 2 ** 40, counter: 2 ** 52, proposer: register.promised.proposer };
     const forms = [
@@ -43,31 +37,25 @@ export function declareRegisterTests(test: StoreTest): void {
     expect(await again.get(forms.map(([name]) => name))).toEqual(forms.map(([, form]) => form));
   });
 
-  test(
-    "Snapshots",
-    "a snapshot, if supported, returns the contents at its creation until it is closed",
-    async (_, store) => {
-      await store.open();
-      const [before, after] = [acceptedRegister(1, "before"), acceptedRegister(2, "after")];
-      const write = (...registers: StoreBatch["registers"]) => store.write({ ...empty, registers, registersTotal: 2 });
-      await write(["a", before], ["b", before], ["c", before]);
-      const snapshot = store.snapshot?.();
-      if (snapshot === undefined) return;
-      await write(["a", after], ["b", undefined], ["d", after]);
-      expect(await snapshot.list(undefined, 2, 1000)).toEqual({
-        entries: Object.entries({ a: before, b: before }),
-        last: false,
-      });
-      expect(await snapshot.list("b", 100, 1000)).toEqual({ entries: [["c", before]], last: true });
-      expect(await store.get(["a", "b", "c", "d"])).toEqual([after, undefined, before, after]);
-      await snapshot.close();
-      expect(await snapshot.list(undefined, 2, 1000)).toEqual(undefined);
-      expect(await store.get(["a"])).toEqual([after]);
-    },
-  );
+  test("Snapshots: a snapshot, if supported, returns the contents at its creation until it is closed", async (store) => {
+    const [before, after] = [acceptedRegister(1, "before"), acceptedRegister(2, "after")];
+    const write = (...registers: StoreBatch["registers"]) => store.write({ ...empty, registers, registersTotal: 2 });
+    await write(["a", before], ["b", before], ["c", before]);
+    const snapshot = store.snapshot?.();
+    if (snapshot === undefined) return;
+    await write(["a", after], ["b", undefined], ["d", after]);
+    expect(await snapshot.list(undefined, 2, 1000)).toEqual({
+      entries: Object.entries({ a: before, b: before }),
+      last: false,
+    });
+    expect(await snapshot.list("b", 100, 1000)).toEqual({ entries: [["c", before]], last: true });
+    expect(await store.get(["a", "b", "c", "d"])).toEqual([after, undefined, before, after]);
+    await snapshot.close();
+    expect(await snapshot.list(undefined, 2, 1000)).toEqual(undefined);
+    expect(await store.get(["a"])).toEqual([after]);
+  });
 
-  test("Records", "every well-formed string is a valid and distinct key", async (subject, store) => {
-    await store.open();
+  test("Records: every well-formed string is a valid and distinct key", async (store, subject) => {
     const keys = [
       "",
       "\u0000",
@@ -88,48 +76,39 @@ export function declareRegisterTests(test: StoreTest): void {
     expect(listed.entries.map(([key]) => key)).toEqual(sortedKeys(keys));
   });
 
-  test(
-    "Copies",
-    "modifying a buffer that was written or returned does not change the store",
-    async (subject, store) => {
-      await store.open();
-      const value = bytesOf("value");
-      const meta = bytesOf("meta");
-      const written = store.write({
-        ...empty,
-        registers: [["key", { ...acceptedRegister(1, ""), value }]],
-        meta: [["m", meta]],
-        registersTotal: 1,
-      });
-      value.fill(0);
-      meta.fill(0);
-      await written;
-      for (let round = 0; round < 2; round++) {
-        const [register] = await store.get(["key"]);
-        expect(register?.value).toEqual(bytesOf("value"));
-        register?.value?.fill(0);
-        const page = await store.list(undefined, 1, 1);
-        expect(page.entries[0]?.[1].value).toEqual(bytesOf("value"));
-        page.entries[0]?.[1].value?.fill(0);
-      }
-      const { meta: kept } = await (await closeAndReopen(subject, store)).open();
-      expect(kept.get("m")).toEqual(bytesOf("meta"));
-    },
-  );
+  test("Copies: modifying a buffer that was written or returned does not change the store", async (store, subject) => {
+    const value = bytesOf("value");
+    const meta = bytesOf("meta");
+    const written = store.write({
+      ...empty,
+      registers: [["key", { ...acceptedRegister(1, ""), value }]],
+      meta: [["m", meta]],
+      registersTotal: 1,
+    });
+    value.fill(0);
+    meta.fill(0);
+    await written;
+    for (let round = 0; round < 2; round++) {
+      const [register] = await store.get(["key"]);
+      expect(register?.value).toEqual(bytesOf("value"));
+      register?.value?.fill(0);
+      const page = await store.list(undefined, 1, 1);
+      expect(page.entries[0]?.[1].value).toEqual(bytesOf("value"));
+      page.entries[0]?.[1].value?.fill(0);
+    }
+    const { meta: kept } = await (await closeAndReopen(subject, store)).open();
+    expect(kept.get("m")).toEqual(bytesOf("meta"));
+  });
 
-  test(
-    "Records",
-    "random writes, deletes, erases and reopens give the same contents as an in-memory map",
-    async (subject) => {
-      for (const seed of [1, 2, 3]) await checkAgainstModel(subject, seed);
-    },
-  );
+  test("Records: random writes, deletes, erases and reopens give the same contents as an in-memory map", async (store, subject) => {
+    await store.close();
+    for (const seed of [1, 2, 3]) await checkAgainstModel(subject, seed);
+  });
 }
 
 /** Tests a store's guarantees for listings. */
 export function declareListTests(test: StoreTest): void {
-  test("Listing", "keys are sorted by code point, so that those above U+FFFF come last", async (_subject, store) => {
-    await store.open();
+  test("Listing: keys are sorted by code point, so that those above U+FFFF come last", async (store) => {
     const ordered = [
       "a",
       "a\u0000",
@@ -148,8 +127,7 @@ export function declareListTests(test: StoreTest): void {
     expect((await store.list("\uffff", 1, 1)).entries[0]?.[0]).toEqual("\u{10000}");
   });
 
-  test("Listing", "pages are contiguous, complete and sorted for any page limits", async (_subject, store) => {
-    await store.open();
+  test("Listing: pages are contiguous, complete and sorted for any page limits", async (store) => {
     const keys = sampleKeys(2500);
     for (let start = 0; start < keys.length; start += 500) {
       const registers = keys.slice(start, start + 500).map((key) => [key, acceptedRegister(1, key)] as const);
@@ -167,8 +145,7 @@ export function declareListTests(test: StoreTest): void {
     }
   });
 
-  test("Listing", "a page respects its limits, but always contains at least one entry", async (_subject, store) => {
-    await store.open();
+  test("Listing: a page respects its limits, but always contains at least one entry", async (store) => {
     const keys = sampleKeys(20).toSorted();
     const value = new Uint8Array(1000);
     const registers = keys.map((key) => [key, { ...acceptedRegister(1, ""), value }] as const);
@@ -183,8 +160,7 @@ export function declareListTests(test: StoreTest): void {
       throw new Error(`expected 4 or 5 values of 1,000 bytes in 5,500, got ${byBytes}`);
   });
 
-  test("Listing", "a page reports whether it is the last, even if it is exactly full", async (_subject, store) => {
-    await store.open();
+  test("Listing: a page reports whether it is the last, even if it is exactly full", async (store) => {
     await writeKeys(store, ["a", "b", "c"]);
     for (const [after, entriesMax, last] of [
       [undefined, 2, false],
@@ -199,23 +175,17 @@ export function declareListTests(test: StoreTest): void {
     }
   });
 
-  test(
-    "Listing",
-    "a listing starts after the key `after`, even if that key is missing, and skips deleted keys",
-    async (_subject, store) => {
-      await store.open();
-      await writeKeys(store, ["a", "b", "c", "d"]);
-      await store.write({ ...empty, registers: Object.entries({ c: undefined, never: undefined }), registersTotal: 3 });
-      const keysAfter = async (after: string) => (await store.list(after, 10, 10 ** 6)).entries.map(([key]) => key);
-      expect(await keysAfter("a")).toEqual(["b", "d"]);
-      expect(await keysAfter("aa")).toEqual(["b", "d"]);
-      expect(await keysAfter("c")).toEqual(["d"]);
-      expect(await keysAfter("d")).toEqual([]);
-    },
-  );
+  test("Listing: a listing starts after the key `after`, even if that key is missing, and skips deleted keys", async (store) => {
+    await writeKeys(store, ["a", "b", "c", "d"]);
+    await store.write({ ...empty, registers: Object.entries({ c: undefined, never: undefined }), registersTotal: 3 });
+    const keysAfter = async (after: string) => (await store.list(after, 10, 10 ** 6)).entries.map(([key]) => key);
+    expect(await keysAfter("a")).toEqual(["b", "d"]);
+    expect(await keysAfter("aa")).toEqual(["b", "d"]);
+    expect(await keysAfter("c")).toEqual(["d"]);
+    expect(await keysAfter("d")).toEqual([]);
+  });
 
-  test("Listing", "a listing may stop at its upper bound, but omits no key below it", async (_subject, store) => {
-    await store.open();
+  test("Listing: a listing may stop at its upper bound, but omits no key below it", async (store) => {
     await writeKeys(store, ["a", "b", "c", "d"]);
     for (const end of ["b", "c", "cc", "e"]) {
       const { entries, last } = await store.list("a", 10, 10 ** 6, end);
@@ -233,13 +203,12 @@ const listAll = (store: AcceptorStore) => store.listIndex?.("", undefined, 10_00
 /** Declares the tests of the optional index records. A store must implement both of their methods, or neither. */
 export function declareIndexTests(testAny: StoreTest): void {
   const test = (name: string, body: StoreTestBody): void =>
-    testAny("Index", name, async (subject, store) => {
-      await store.open();
+    testAny(`Index: ${name}`, async (store, subject) => {
       expect(typeof store.getIndex, "the type of getIndex").toEqual(typeof store.listIndex);
-      if (store.listIndex !== undefined) await body(subject, store);
+      if (store.listIndex !== undefined) await body(store, subject);
     });
 
-  test("index records persist, can be replaced and deleted, and are separate from registers", async (subject, store) => {
+  test("index records persist, can be replaced and deleted, and are separate from registers", async (store, subject) => {
     const registers = [["b", acceptedRegister(1, "x")]] as const;
     await store.write({ ...empty, registers, registersTotal: 1, index: Object.entries({ a: "1", b: "2", c: "" }) });
     await store.write({ ...empty, registersTotal: 1, index: Object.entries({ a: "é\0", b: undefined, d: undefined }) });
@@ -250,7 +219,7 @@ export function declareIndexTests(testAny: StoreTest): void {
     expect(await again.list(undefined, 10, 1000)).toEqual({ entries: registers, last: true });
   });
 
-  test("index records are listed by code point, from an inclusive to an exclusive bound", async (_subject, store) => {
+  test("index records are listed by code point, from an inclusive to an exclusive bound", async (store) => {
     const index = ["a", "a\0", "a\0b", "a\u0001", "\uffff", "\u{10000}"].map((key) => [key, key] as const);
     await store.write({ ...empty, index: index.toReversed() });
     expect(await listAll(store)).toEqual(index);
@@ -258,13 +227,13 @@ export function declareIndexTests(testAny: StoreTest): void {
     expect(await store.listIndex?.("b", "c", 10)).toEqual([]);
   });
 
-  test("a page of index records is full unless it is the last", async (_subject, store) => {
+  test("a page of index records is full unless it is the last", async (store) => {
     const index = Array.from({ length: 1_200 }, (_, at) => [`${10_000 + at}`, "x".repeat(500)] as const);
     await store.write({ ...empty, index });
     expect(await store.listIndex?.("", undefined, 1_100)).toEqual(index.slice(0, 1_100));
   });
 
-  test("a batch writes its registers and index records together or not at all", async (_subject, store) => {
+  test("a batch writes its registers and index records together or not at all", async (store) => {
     const write = (key: string, indexKey: string) =>
       store.write({ ...empty, registers: [[key, acceptedRegister(1, "x")]], index: [[indexKey, ""]] });
     await expectRejection(write("good", "\ud800"), "a write with an unpaired surrogate in an index key");
@@ -272,7 +241,7 @@ export function declareIndexTests(testAny: StoreTest): void {
     expect([await store.get(["good"]), await listAll(store)]).toEqual([[undefined], []]);
   });
 
-  test("erase removes the index records", async (subject, store) => {
+  test("erase removes the index records", async (store, subject) => {
     await store.write({ ...empty, index: [["a", "1"]] });
     await store.erase();
     const again = await closeAndReopen(subject, store);
@@ -283,22 +252,19 @@ export function declareIndexTests(testAny: StoreTest): void {
 
 /** Tests the optional methods other than those of snapshots and the index. */
 export function declareOptionalTests(test: StoreTest): void {
-  test("Optional methods", "lastKeys returns the highest keys of a range, in descending order", async (_, store) => {
-    await store.open();
+  test("Optional methods: lastKeys returns the highest keys of a range, in descending order", async (store) => {
     if (store.lastKeys === undefined) return;
     await writeKeys(store, ["a", "b", "c", "\uffff", "\u{10000}"]);
     expect(await store.lastKeys("", undefined, 2), "the last two keys").toEqual(["\u{10000}", "\uffff"]);
     expect(await store.lastKeys("a", "c", 10), "the keys from a to c").toEqual(["b", "a"]);
   });
 
-  test("Optional methods", "probe changes neither a record nor the sequence number", async (subject, store) => {
-    await store.open();
+  test("Optional methods: probe changes neither a record nor the sequence number", async (store, subject) => {
     await store.probe?.();
     await expectBlank(await closeAndReopen(subject, store));
   });
 
-  test("Optional methods", "room and largestBytesAtOpen return a state and a size at once", async (_, store) => {
-    await store.open();
+  test("Optional methods: room and largestBytesAtOpen return a state and a size at once", async (store) => {
     const [room, bytes] = [
       store.room ? store.room() : "ample",
       store.largestBytesAtOpen ? store.largestBytesAtOpen() : 0,

@@ -23,21 +23,18 @@ async function openWhole(store: AcceptorStore): Promise<number> {
 
 /** Tests what a store has when its process is killed. */
 export function declareCrashTests(test: StoreTest): void {
-  test("Durability", "a resolved batch survives a crash", async (subject, store) => {
-    await store.open();
+  test("Durability: a resolved batch survives a crash", async (store, subject) => {
     for (const sequence of [1, 2, 3]) await store.write(batchOf(sequence));
     expect(await openWhole(await subject.crash()), "head.sequence").toEqual(3);
   });
 
-  test("Unfinished", "a crash during a series of batches leaves a new store", async (subject, store) => {
-    await store.open();
+  test("Unfinished: a crash during a series of batches leaves a new store", async (store, subject) => {
     await store.write({ ...batchOf(1), isUnfinished: true });
     await store.write(batchOf(2));
     expect(await openWhole(await subject.crash()), "head.sequence").toEqual(0);
   });
 
-  test("Unfinished", "a finished series of batches is kept", async (subject, store) => {
-    await store.open();
+  test("Unfinished: a finished series of batches is kept", async (store, subject) => {
     await store.write({ ...batchOf(1), isUnfinished: true });
     await store.write({ ...batchOf(2), isUnfinished: false, level: 2 });
     expect(await openWhole(await subject.crash()), "head.sequence").toEqual(2);
@@ -47,7 +44,6 @@ export function declareCrashTests(test: StoreTest): void {
 /** Writes one batch, and lets the second fail. Resolves with false if the storage cannot fail. */
 async function failSecondWrite(subject: StoreUnderTest): Promise<boolean> {
   if (subject.failNextWrite === null) return false;
-  await subject.store.open();
   await subject.store.write(batchOf(1));
   await subject.failNextWrite();
   await expectRejection(subject.store.write(batchOf(2)), "the write after failNextWrite");
@@ -56,11 +52,11 @@ async function failSecondWrite(subject: StoreUnderTest): Promise<boolean> {
 
 /** Tests a store whose storage reports an error. */
 export function declareFailureTests(test: StoreTest): void {
-  test("Fail-stop", "after a failed write, all calls are rejected", async (subject, store) => {
+  test("Fail-stop: after a failed write, all calls are rejected", async (store, subject) => {
     if (await failSecondWrite(subject)) await expectAllRejected(store, "after a storage error");
   });
 
-  test("Atomicity", "a failed write leaves all of its batch or nothing", async (subject, store) => {
+  test("Atomicity: a failed write leaves all of its batch or nothing", async (store, subject) => {
     if (!(await failSecondWrite(subject))) return;
     const sequence = await openWhole(await closeAndReopen(subject, store));
     if (sequence !== 1 && sequence !== 2) throw new Error(`expected head.sequence to be 1 or 2, got ${sequence}`);

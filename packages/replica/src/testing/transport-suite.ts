@@ -1,3 +1,4 @@
+import { waitAmong } from "@quorate/primitives";
 import type { Frame, Message } from "../api/frame.ts";
 import { type Clock, type FrameReceiver, type PeerConnection, type Transport, checkProtocols } from "../api/ports.ts";
 import type { TestRunner } from "./runner.ts";
@@ -88,9 +89,7 @@ function declareDeliveryTests(test: Test): void {
 
   test("delivers a frame with one large message", async (bed) => {
     const value = new Uint8Array(2 * 1024 * 1024).fill(7);
-    const ballot = { epoch: 1, counter: 1, proposer: probeFrame.from.process };
-    const body = { kind: "accept", key: "k", ballot, value, next: undefined } as const;
-    await expectArrival(bed, frameWith([{ kind: "question", attempt: 1, body }]));
+    await expectArrival(bed, frameWith([acceptOf(value)]));
   });
 
   test("delivers every kind of message unchanged", async (bed) => {
@@ -109,10 +108,7 @@ function declareDeliveryTests(test: Test): void {
   test("shares no memory between sender and receiver", async (bed) => {
     const { link, mailbox } = await connectPeers(bed);
     const value = Uint8Array.of(1, 2, 3);
-    const ballot = { epoch: 1, counter: 1, proposer: probeFrame.from.process };
-    const messages: Message[] = [
-      { kind: "question", attempt: 1, body: { kind: "accept", key: "k", ballot, value, next: undefined } },
-    ];
+    const messages = [acceptOf(value)];
     link.send(frameWith(messages));
     value.fill(9);
     messages.pop();
@@ -157,6 +153,11 @@ function declareFailureTests(test: Test): void {
     other.transport.connect(peer.address).send(numberedFrame(5));
     assertDeepEqual((await mailbox.next()).frame.durable, 5, "the number of the frame after the closing");
   });
+}
+
+function acceptOf(value: Uint8Array): Message {
+  const ballot = { epoch: 1, counter: 1, proposer: probeFrame.from.process };
+  return { kind: "question", attempt: 1, body: { kind: "accept", key: "k", ballot, value, next: undefined } };
 }
 
 function numberedFrame(number: number): Frame {
@@ -208,30 +209,22 @@ export interface Arrival {
 class Mailbox {
   readonly #clock: Clock;
   readonly #arrived: Arrival[] = [];
-  #waiting: ((arrival: Arrival) => void) | undefined;
+  readonly #waiting = new Set<() => void>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   readonly receive: FrameReceiver = (frame, from) => {
-    if (this.#waiting === undefined) this.#arrived.push({ frame, from });
-    else this.#waiting({ frame, from });
-    this.#waiting = undefined;
+    this.#arrived.push({ frame, from });
+    for (const wake of this.#waiting) wake();
   };
 
   /** Resolves with the next frame, or rejects on timeout. */
-  next(): Promise<Arrival> {
+  async next(): Promise<Arrival> {
+    if (this.#arrived.length === 0) await waitAmong<void>(this.#clock, timeoutMs, this.#waiting);
     const arrival = this.#arrived.shift();
-    if (arrival !== undefined) return Promise.resolve(arrival);
-    return new Promise((resolve, reject) => {
-      const cancel = this.#clock.after(timeoutMs, () => {
-        reject(new Error(`no frame arrived within ${timeoutMs} ms`));
-      });
-      this.#waiting = (next) => {
-        cancel();
-        resolve(next);
-      };
-    });
+    if (arrival === undefined) throw new Error(`no frame arrived within ${timeoutMs} ms`);
+    return arrival;
   }
 }
