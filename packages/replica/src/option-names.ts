@@ -2,6 +2,7 @@ import { checkChangeLimits, checkFailoverLimits } from "@quorate/membership/inte
 import { type OptionNames, checkOptions } from "@quorate/primitives";
 import type { ReplicaLimits, ReplicaOptions } from "./api/replica.ts";
 import type { TransactOptions } from "./api/transaction.ts";
+import { defaultReplicaLimits } from "./default-limits.ts";
 
 const optionNames: OptionNames<ReplicaOptions> = {
   node: true,
@@ -28,28 +29,15 @@ const optionNames: OptionNames<ReplicaOptions> = {
 };
 
 const limitNames: OptionNames<ReplicaLimits> = {
-  change: true,
-  keyBytesMax: true,
-  payloadBytesMax: true,
+  ...defaultReplicaLimits,
   payloadBytesMaxOf: true,
-  frameBytesMax: true,
-  pageBytesMax: true,
-  pageEntriesMax: true,
-  cachedRegistersBytesMax: true,
-  cachedPromisesBytesMax: true,
   packedRegistersBytesMax: true,
   volatilePromisesBytesMax: true,
   conditionalAcceptsAboveMs: true,
   waitingBytesMax: true,
   windowEntriesMax: true,
   listViewsBytesMax: true,
-  pendingOperationsMax: true,
   hasPriority: true,
-  roundMs: true,
-  backoffMinMs: true,
-  backoffMaxMs: true,
-  settleMs: true,
-  watchMs: true,
   repair: true,
   retainedLinks: true,
   failover: true,

@@ -27,8 +27,8 @@ export const archive: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}backup-resolver.ts`,
-        from: "if (write !== undefined)\n      return toBackupEntry(key, write.payload, write.assigned?.version ?? version + 1, write.tag);",
-        to: "if (write === transactionState?.lock) return undefined;",
+        from: "const { payload, tag } = write ?? stored;",
+        to: "const { payload, tag } = stored;",
       },
     ],
     killer: byTest(

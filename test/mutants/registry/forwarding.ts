@@ -70,8 +70,8 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/received-batch.ts",
-        from: '    if (presence.kind === "in") return { kind: "covered", batch, ballot: presence.ballot };\n    const applied = presence.kind === "not-in" ?',
-        to: '    const applied = presence.kind !== "unknown" ?',
+        from: "const presence = checkBatchApplied(envelope, batch);",
+        to: 'const found = checkBatchApplied(envelope, batch);\n    const presence = found.kind === "in" ? { kind: "not-in" } : found;',
       },
       {
         file: "packages/replica/src/encoding/envelope.ts",

@@ -80,7 +80,7 @@ export const listing: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/cache/ranges/range-cache.ts",
-        from: "    for (const { written } of this.#pendingReads) written.set(key, register);\n",
+        from: "    for (const written of this.#pendingReads) written.set(key, register);\n",
         to: "",
       },
     ],

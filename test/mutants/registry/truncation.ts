@@ -48,8 +48,8 @@ export const truncation: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/encoding/durable-state.ts",
-        from: "      ...(identity.retired === undefined ? {} : { retired: identity.retired }),\n",
-        to: "",
+        from: "identity: { store, cluster, forming, reservation, retired,",
+        to: "identity: { store, cluster, forming, reservation,",
       },
     ],
     killer: byTest(steps, "persists across a restart after the configuration that caused it is truncated"),

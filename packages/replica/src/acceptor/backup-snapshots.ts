@@ -1,3 +1,4 @@
+import { Timer } from "@quorate/primitives";
 import type { Configuration } from "@quorate/membership";
 import { snapshotStoresOf } from "@quorate/membership/internal";
 import type { StoreId, TransactionRecord } from "@quorate/synod";
@@ -66,11 +67,12 @@ export class BackupSnapshots {
    * backup configuration.
    */
   #releasedEpoch = 0;
-  #cancelExpiryCheck: (() => void) | undefined;
+  readonly #expiryCheck: Timer;
   #isStopped = false;
 
   constructor(options: BackupSnapshotsOptions) {
     this.#options = options;
+    this.#expiryCheck = new Timer(options.clock, () => this.#closeExpired());
   }
 
   /** How many snapshots are open. */
@@ -121,7 +123,7 @@ export class BackupSnapshots {
       sinceMs: now,
       lastReadAtMs: now,
     });
-    this.#cancelExpiryCheck ??= clock.after(expiryCheckMs, () => this.#closeExpired());
+    this.#expiryCheck.start(expiryCheckMs);
   }
 
   /** Reads a page of the snapshot. The values are omitted if the requester has the same ones. */
@@ -136,22 +138,10 @@ export class BackupSnapshots {
       isLost = page === undefined;
       return page ?? emptyPage;
     };
-    const request = {
-      kind: "scan",
-      after: skipReservedKeys(after),
-      values: true,
-      // Raise the limit to at least 1, because the store treats a lower limit as a programming error and stops the
-      // process.
-      entriesMax: Math.max(1, entriesMax),
-      ...(end === undefined ? {} : { end }),
-      ...(sum === undefined ? {} : { sum }),
-    } as const;
-    const page = await scanRange(request, {
-      store: { list },
-      pageEntriesMax,
-      pageBytesMax,
-      total: () => open.registers,
-    });
+    // Raise the limit to at least 1, because the store treats a lower limit as a programming error and stops the
+    // process.
+    const query = { after: skipReservedKeys(after), end, sum, values: true, entriesMax: Math.max(1, entriesMax) };
+    const page = await scanRange(query, { store: { list }, pageEntriesMax, pageBytesMax, total: () => open.registers });
     const recorded = page.keys.filter((key) => open.recordedKeys.has(key));
     const flagged = recorded.length === 0 ? page : { ...page, recorded };
     return isLost ? snapshotMissingRejection(epoch) : { kind: "scanned", page: flagged };
@@ -183,7 +173,7 @@ export class BackupSnapshots {
   stop(): void {
     this.#isStopped = true;
     for (const epoch of this.#kept.keys()) this.#release(epoch);
-    this.#cancelExpiryCheck?.();
+    this.#expiryCheck.stop();
   }
 
   #closeExpired(): void {
@@ -192,8 +182,7 @@ export class BackupSnapshots {
     for (const [epoch, { sinceMs, lastReadAtMs }] of this.#kept) {
       if (isFull() || now - lastReadAtMs > idleMsMax || now - sinceMs > lifetimeMsMax) this.#release(epoch);
     }
-    this.#cancelExpiryCheck =
-      this.#kept.size === 0 ? undefined : clock.after(expiryCheckMs, () => this.#closeExpired());
+    if (this.#kept.size > 0) this.#expiryCheck.start(expiryCheckMs);
   }
 }
 

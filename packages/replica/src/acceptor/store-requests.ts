@@ -19,8 +19,6 @@ export interface StoreContext extends StoreRanges {
   readonly store: AcceptorStore;
   readonly clock: Pick<Clock, "now">;
   readonly records: Pick<RecordTable, "during">;
-  /** Returns the number of registers, excluding the configuration register. */
-  readonly total: () => number;
   readonly replicationLag: ReplicationLag;
   /** How many registers of unknown size may be read at once. */
   readonly keysPerRead: number;
@@ -117,32 +115,18 @@ function listPage(
  */
 async function compareRange({ after, end, digest }: CompareBody, context: StoreContext): Promise<ResponseBody> {
   const { store, pageBytesMax, total, replicationLag } = context;
-  const { page, isComplete } = await readRange(store, skipReservedKeys(after), end, pageBytesMax);
-  const entries = page.entries.filter(([key]) => isAtOrBelow(key, end));
-  if (isComplete && digestOf(entries) === digest) return { kind: "same", standing: replicationLag };
-  const scanned = toScanPage({ entries, last: page.last }, total(), false);
-  const sizes = entries.flatMap(([, { value }]) => value?.length ?? []);
-  return {
-    kind: "differs",
-    page: { ...scanned, sizes, end: isComplete ? end : entries.at(-1)?.[0] },
-    standing: replicationLag,
-  };
-}
-
-/** Reads the registers after a key, and reports whether they reach the end of the range. */
-async function readRange(
-  store: AcceptorStore,
-  after: string,
-  end: string | undefined,
-  bytesMax: number,
-): Promise<{ readonly page: StorePage; readonly isComplete: boolean }> {
-  const entries: StorePage["entries"][number][] = [];
-  for (let reads = 0; ;) {
-    const page = await store.list(entries.at(-1)?.[0] ?? after, pageEntries, bytesMax);
-    entries.push(...page.entries);
-    const isComplete = page.last || (end !== undefined && compareKeys(entries.at(-1)?.[0] ?? "", end) >= 0);
-    if (isComplete || ++reads === pagesMax) return { page: { entries, last: page.last }, isComplete };
+  const read: StorePage["entries"][number][] = [];
+  let isComplete = false;
+  for (let reads = 0; reads < pagesMax && !isComplete; reads++) {
+    const page = await store.list(read.at(-1)?.[0] ?? skipReservedKeys(after), pageEntries, pageBytesMax);
+    read.push(...page.entries);
+    isComplete = page.last || (end !== undefined && compareKeys(read.at(-1)?.[0] ?? "", end) >= 0);
   }
+  const entries = read.filter(([key]) => isAtOrBelow(key, end));
+  if (isComplete && digestOf(entries) === digest) return { kind: "same", standing: replicationLag };
+  const scanned = toScanPage({ entries, last: isComplete }, total(), false);
+  const sizes = entries.flatMap(([, { value }]) => value?.length ?? []);
+  return { kind: "differs", page: { ...scanned, sizes, end: scanned.end ?? end }, standing: replicationLag };
 }
 
 /**
@@ -188,7 +172,7 @@ export function skipReservedKeys(after: string | undefined): string {
  * Converts a store's page to a scan reply, omitting registers that hold only a promise. `total` is the number of
  * registers in the store.
  */
-function toScanPage({ entries, last }: StorePage, total: number, withValues: boolean): ScanPage {
+export function toScanPage({ entries, last }: StorePage, total: number, withValues: boolean): ScanPage {
   const keys: string[] = [];
   const ballots: Ballot[] = [];
   const values: Uint8Array[] = [];

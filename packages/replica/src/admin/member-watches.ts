@@ -58,11 +58,7 @@ export class MemberWatches {
     stream.onClose(watch.ending.resolve);
     this.#update([watch]);
     this.#cancelCheck ??= this.#host.clock.after(checkMs, () => this.#check());
-    try {
-      await watch.ending.promise;
-    } finally {
-      this.#watches.delete(watch);
-    }
+    await watch.ending.promise.finally(() => this.#watches.delete(watch));
   }
 
   #check(): void {

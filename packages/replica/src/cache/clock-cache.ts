@@ -58,10 +58,6 @@ export class ClockCache<Value> {
       slot.weight = weight;
       slot.used = true;
     }
-    this.#evictToLimit();
-  }
-
-  #evictToLimit(): void {
     while (this.#weight > this.#weightMax && this.#slots.size > 0) this.#advanceHand();
   }
 

@@ -79,7 +79,7 @@ export class PackedMap {
   /** Stores a copy of the value. The entry is silently dropped if it is too large or the index rejects it. */
   set(key: string, value: Uint8Array): void {
     this.delete(key);
-    const isWide = hasWideCharacter(key);
+    const isWide = /[\u0100-\uffff]/.test(key);
     const keyBytes = key.length * (isWide ? 2 : 1);
     const length = headerWords + Math.ceil((keyBytes + value.length) / 4);
     if (length > this.#segmentWords * entryShare) return;
@@ -150,12 +150,10 @@ export class PackedMap {
         this.#dropEntry(segment, at, base + at);
         continue;
       }
-      if (at === segment.end) {
-        segment.end += length;
-        continue;
+      if (at !== segment.end) {
+        this.#index.move(hash, base + at, base + segment.end);
+        words.copyWithin(segment.end, at, at + length);
       }
-      this.#index.move(hash, base + at, base + segment.end);
-      words.copyWithin(segment.end, at, at + length);
       segment.end += length;
     }
   }
@@ -168,11 +166,6 @@ function keySizeInBytes(words: Uint32Array, at: number): number {
 /** Returns the size of an entry in words. */
 function entrySizeInWords(words: Uint32Array, at: number): number {
   return headerWords + Math.ceil((keySizeInBytes(words, at) + (words[at + 2] as number)) / 4);
-}
-
-function hasWideCharacter(key: string): boolean {
-  for (let index = 0; index < key.length; index++) if (key.charCodeAt(index) > 0xff) return true;
-  return false;
 }
 
 function writeKey(bytes: Uint8Array, start: number, key: string, isWide: boolean): void {

@@ -1,3 +1,4 @@
+import { waitForCallback } from "@quorate/primitives";
 import {
   type Configuration,
   type ConfigurationEntry,
@@ -107,8 +108,7 @@ export class CurrentConfiguration {
 
   /** The adopted configuration of an epoch, if this node retains it. */
   entryAt(epoch: number): ConfigurationEntry | undefined {
-    const { epoch: last } = this.#adopted?.configuration ?? { epoch: 0 };
-    if (epoch > last) return undefined;
+    if (epoch > (this.configuration?.epoch ?? 0)) return undefined;
     return this.#options.host.state.history.find(({ configuration }) => configuration.epoch === epoch);
   }
 
@@ -159,13 +159,9 @@ export class CurrentConfiguration {
   /** Resolves when this node's store has adopted the configuration of an epoch, or a later one. */
   async waitForEpoch(epoch: number): Promise<void> {
     if (this.context().epoch >= epoch) return;
-    await new Promise<void>((resolve) => {
-      const unsubscribe = this.onAdopted(({ configuration }) => {
-        if (configuration.epoch < epoch) return;
-        unsubscribe();
-        resolve();
-      });
-    });
+    await waitForCallback<void>(this.#options.clock, Infinity, (wake) =>
+      this.onAdopted(({ configuration }) => void (configuration.epoch >= epoch && wake())),
+    );
   }
 
   /** Returns the voters and quorum for data rounds in the current configuration. */

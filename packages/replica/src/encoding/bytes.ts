@@ -78,11 +78,6 @@ export class ByteWriter {
     return this;
   }
 
-  /** The number of bytes written. */
-  get length(): number {
-    return this.#length;
-  }
-
   /** A view of the written bytes, valid until the next write. */
   get written(): Uint8Array {
     return this.#buffer.subarray(0, this.#length);

@@ -34,21 +34,8 @@ export function decodeHistoryEntry(bytes: Uint8Array): ConfigurationEntry {
 
 /** Returns a validated copy with its properties in canonical order. */
 function canonicalConfiguration(value: unknown): Configuration {
-  const {
-    kind,
-    epoch,
-    id,
-    parent,
-    level,
-    since,
-    joined,
-    trustedSince,
-    changes,
-    members,
-    cut,
-    old,
-    new: newMembers,
-  } = value as Record<string, unknown>;
+  const fields = value as Record<string, unknown>;
+  const { kind, epoch, id, parent, level, since, joined, trustedSince, changes } = fields;
   const common = {
     epoch,
     id,
@@ -61,8 +48,8 @@ function canonicalConfiguration(value: unknown): Configuration {
   assert(kind === "stable" || kind === "joint", `configuration kind must be stable or joint, got ${String(kind)}`);
   return assertValidConfiguration(
     kind === "stable"
-      ? { ...common, kind, members: parseMembers(members), ...parseSnapshotStores(cut) }
-      : { ...common, kind, old: parseMembers(old), new: parseMembers(newMembers) },
+      ? { ...common, kind, members: parseMembers(fields["members"]), ...parseSnapshotStores(fields["cut"]) }
+      : { ...common, kind, old: parseMembers(fields["old"]), new: parseMembers(fields["new"]) },
   );
 }
 

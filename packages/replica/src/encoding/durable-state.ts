@@ -4,6 +4,7 @@ import {
   type ConfigurationEntry,
   type Member,
   newestLevel,
+  decidersOf,
 } from "@quorate/membership";
 import { findMember } from "@quorate/membership/internal";
 import { type Ballot, type StoreId, assert, isBallot, zeroBallot } from "@quorate/synod";
@@ -29,7 +30,7 @@ export interface Identity {
   /** The store's random id. */
   readonly store: StoreId;
   /** The name of the node that formatted the store. A stored identity may lack it. */
-  readonly formattedBy?: string;
+  readonly formattedBy?: string | undefined;
   /** The cluster's id, or undefined if the store belongs to no cluster. */
   readonly cluster: string | undefined;
   /**
@@ -43,11 +44,11 @@ export interface Identity {
    * Set when the store learns that a configuration excluded it. It is stored because that configuration may have been
    * skipped, or may later be truncated from the history (T2).
    */
-  readonly retired?: Retirement;
+  readonly retired?: Retirement | undefined;
   /** Set if this store's cluster was created in it by a restore (R25). */
-  readonly origin?: RestoreOrigin;
+  readonly origin?: RestoreOrigin | undefined;
   /** Set if this store has created a second cluster in the place of a lost one. It never opens again (R56). */
-  readonly claim?: Claim;
+  readonly claim?: Claim | undefined;
 }
 
 /** Another cluster's record of a member at this node's address (R56). */
@@ -148,17 +149,9 @@ export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "
   }
   const seen = meta.get(seenName);
   const pairs = seen === undefined ? [] : (JSON.parse(decodeText(seen)) as [StoreId, Sighting[]][]);
+  const { store, cluster, forming, reservation, retired, formattedBy, origin, claim } = identity;
   return {
-    identity: {
-      store: identity.store,
-      cluster: identity.cluster,
-      forming: identity.forming,
-      reservation: identity.reservation,
-      ...(identity.retired === undefined ? {} : { retired: identity.retired }),
-      ...(identity.formattedBy === undefined ? {} : { formattedBy: identity.formattedBy }),
-      ...(identity.origin === undefined ? {} : { origin: identity.origin }),
-      ...(identity.claim === undefined ? {} : { claim: identity.claim }),
-    },
+    identity: { store, cluster, forming, reservation, retired, formattedBy, origin, claim },
     history,
     seen: new Map(pairs),
     floor: decodeBallot(meta, floorName),
@@ -176,14 +169,8 @@ function decodeBallot(meta: StoreHead["meta"], name: MetaName): Ballot {
 
 /** The state of a store that was never formatted, with its new id. */
 export function createBlankState(store: StoreId, formattedBy?: string): DurableState {
-  const identity = { store, cluster: undefined, forming: undefined, reservation: undefined };
-  return {
-    identity: { ...identity, ...(formattedBy && { formattedBy }) },
-    history: [],
-    seen: new Map(),
-    floor: zeroBallot,
-    level: 1,
-  };
+  const identity = { store, cluster: undefined, forming: undefined, reservation: undefined, formattedBy };
+  return { identity, history: [], seen: new Map(), floor: zeroBallot, level: 1 };
 }
 
 /** Returns the configuration that this store has adopted. */
@@ -234,6 +221,5 @@ function computeStage(identity: Identity, history: ConfigurationHistory): Stage 
 
 /** Whether a store is a committed member, and not one that a running change is still adding. */
 export function isCommitted(configuration: Configuration, store: StoreId): boolean {
-  const members = configuration.kind === "stable" ? configuration.members : configuration.old;
-  return members.some((member) => member.store === store);
+  return decidersOf(configuration).some((member) => member.store === store);
 }

@@ -39,10 +39,7 @@ export function checkKey(key: string, keyBytesMax: number): void {
   if (isReserved(key)) throw invalidKeyError("this key is reserved for the cluster's internal use");
 }
 
-/** Whether a key is at or below the inclusive upper bound `end`, if there is one. */
-export function isAtOrBelow(key: string, end: string | undefined): boolean {
-  return end === undefined || compareKeys(key, end) <= 0;
-}
+export { isAtOrBelowBound as isAtOrBelow } from "@quorate/membership/internal";
 
 /** The highest code point, and the surrogate range. */
 const codePointMax = 0x10ffff;

@@ -60,11 +60,9 @@ export class PromiseSweep {
   }
 
   async #dropExpiredPromises(): Promise<void> {
-    for (
-      let expired = this.#findExpiredPromises();
-      expired.size > 0 && !this.#stopped;
-      expired = this.#findExpiredPromises()
-    ) {
+    while (!this.#stopped) {
+      const expired = this.#findExpiredPromises();
+      if (expired.size === 0) return;
       // A failure means that the acceptor has stopped. It reports the reason itself, so the sweep just stops too.
       await this.#options.drop(expired).catch(() => this.stop());
       // Promises that changed meanwhile were tracked again with a later time, so they stay.

@@ -146,9 +146,7 @@ export class Tombstones {
   }
 
   #enqueue(tombstone: Tombstone): void {
-    const { key } = tombstone;
-    if (this.#taken.has(key)) return;
-    this.#queueOf(key).add(tombstone);
+    if (!this.#taken.has(tombstone.key)) this.#queueOf(tombstone.key).add(tombstone);
   }
 
   #queueOf(key: string): RankQueue {

@@ -34,17 +34,13 @@ export class IndexDraft {
   readonly changes: IndexChange[] = [];
   /** The net change of each queue's count. */
   readonly growth: Map<string, number> = new Map();
+  startsCountdown = false;
   readonly #clock: CountdownClock | undefined;
   readonly #hasJournal: boolean;
-  #startsCountdown = false;
 
   constructor(clock: CountdownClock | undefined, hasJournal: boolean) {
     this.#clock = clock;
     this.#hasJournal = hasJournal;
-  }
-
-  get startsCountdown(): boolean {
-    return this.#startsCountdown;
   }
 
   /** Adds the difference between a register's old and new entries, and returns the new ones. A renewal that keeps them updates and returns `indexed` itself. */
@@ -57,7 +53,7 @@ export class IndexDraft {
       if (old !== undefined && old.renewal !== countdown?.renewal) this.#clock?.onEnded?.(key, old);
       if (keepsPlaceholder && this.#hasJournal) this.renewals.set(key, countdown);
       else this.#writeCountdown(key, countdown);
-      this.#startsCountdown ||= countdown !== undefined;
+      this.startsCountdown ||= countdown !== undefined;
     }
     if (keepsPlaceholder) {
       indexed.countdown = countdown;
@@ -86,7 +82,7 @@ export class IndexDraft {
   shorten(entry: IndexEntry, { order, renewal, placeholder }: CountdownRecord, end: StoredCountdown): void {
     if (renewal !== end.renewal || order <= end.order || (placeholder?.[0] ?? order) !== entry.order) return;
     this.#move(entry, { order: Math.max(0, Math.ceil(end.order)), renewal }, placeholder?.[1] ?? entry.data);
-    this.#startsCountdown = true;
+    this.startsCountdown = true;
   }
 
   #move(entry: IndexEntry, { order, renewal }: StoredCountdown, data: string): void {

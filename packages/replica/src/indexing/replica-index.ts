@@ -53,10 +53,8 @@ export class ReplicaIndex implements LocalIndex {
 
   constructor(options: ReplicaIndexOptions) {
     this.#options = options;
-    this.windowEntriesMax = requirePositive(
-      "windowEntriesMax",
-      options.limits.windowEntriesMax ?? defaultWindowEntriesMax,
-    );
+    const { windowEntriesMax = defaultWindowEntriesMax } = options.limits;
+    this.windowEntriesMax = requirePositive("windowEntriesMax", windowEntriesMax);
   }
 
   /** Starts serving the index of a store that has just been opened, and builds what is missing. */
@@ -145,12 +143,8 @@ export class ReplicaIndex implements LocalIndex {
         if (this.#options.store.room?.() !== "none") source.stored.requeue(pending, entry);
       });
     const toError = () => new OperationError("NOT_READY", "unknown", "this node timed out writing to its store");
-    await withDeadline(
-      this.#options.clock,
-      deadline,
-      this.#requeues.getOrInsertComputed(entry.position, write),
-      toError,
-    );
+    const written = this.#requeues.getOrInsertComputed(entry.position, write);
+    await withDeadline(this.#options.clock, deadline, written, toError);
   }
 
   async shorten(entry: IndexEntry, end: StoredCountdown): Promise<void> {

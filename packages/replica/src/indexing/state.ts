@@ -47,10 +47,9 @@ export async function openIndexState(
 ): Promise<{ readonly state: IndexState; readonly meta: readonly Meta[] }> {
   const version = `${indexFormat}/${indexer?.version ?? ""}`;
   const isBlank = head.sequence === 0;
-  if (!storesIndex(store)) {
-    const build: BuildState = isBlank ? { phase: "complete" } : buildStart;
-    return { state: { version, build, counts: new Map(), journal: new RenewalJournal(), stamp: undefined }, meta: [] };
-  }
+  const empty = { version, counts: new Map(), journal: new RenewalJournal(), stamp: undefined };
+  if (!storesIndex(store))
+    return { state: { ...empty, build: isBlank ? { phase: "complete" } : buildStart }, meta: [] };
   const stored = readIndexState(head.meta);
   if (stored?.version === version && wasLastOpenedWithIndex(head) && (await hasRecords(store, stored)))
     return { state: stored, meta: [] };
@@ -58,10 +57,7 @@ export async function openIndexState(
   // These names include the journal's.
   const outdated = [...head.meta.keys()].filter((name) => name.startsWith(countPrefix));
   const deletions = outdated.map((name): Meta => [name, undefined]);
-  return {
-    state: { version, build, counts: new Map(), journal: new RenewalJournal(), stamp: stored?.stamp },
-    meta: [encodeBuildMeta(version, build), ...deletions],
-  };
+  return { state: { ...empty, build, stamp: stored?.stamp }, meta: [encodeBuildMeta(version, build), ...deletions] };
 }
 
 /** A program that does not know index records may have copied only the registers and the metadata to this store. */

@@ -69,13 +69,11 @@ class Disk implements MemoryDisk {
   }
 
   set(key: string, register: Register | undefined): void {
-    const isPresent = this.registers.has(key);
     if (register === undefined) {
-      if (isPresent) this.keys.delete(key);
-      this.registers.delete(key);
+      if (this.registers.delete(key)) this.keys.delete(key);
       return;
     }
-    if (!isPresent) this.keys.set(key, undefined);
+    if (!this.registers.has(key)) this.keys.set(key, undefined);
     this.registers.set(key, register);
   }
 }
@@ -150,14 +148,7 @@ class MemoryStore implements AcceptorStore {
   async write(batch: StoreBatch): Promise<number> {
     const disk = this.#requireOpenDisk();
     const { header } = disk;
-    const {
-      registers,
-      meta,
-      counter,
-      registersTotal,
-      level = header.level,
-      isUnfinished = header.isUnfinished,
-    } = batch;
+    const { registers, meta, counter, registersTotal } = batch;
     assertCount("counter", counter, 0);
     assertCount("registersTotal", registersTotal, 0);
     // Validate everything before changing anything, so that the batch is atomic.
@@ -170,6 +161,7 @@ class MemoryStore implements AcceptorStore {
       if (value === undefined) disk.meta.delete(name);
       else disk.meta.set(name, value.slice());
     }
+    const { level = header.level, isUnfinished = header.isUnfinished } = batch;
     disk.header = { sequence: header.sequence + 1, registersTotal, counter, level, isUnfinished };
     return disk.header.sequence;
   }

@@ -40,7 +40,7 @@ class Network implements MemoryNetwork {
   readonly #peers = new Map<string, Peer>();
   readonly #partitions = new Set<string>();
   #frameFilter: FrameFilter | undefined;
-  #deliveries: Delivery[] = [];
+  readonly #deliveries: Delivery[] = [];
 
   constructor(clock: Pick<Clock, "defer">) {
     this.#clock = clock;
@@ -66,7 +66,7 @@ class Network implements MemoryNetwork {
   }
 
   disconnect(address: string): void {
-    this.#peers.get(address)?.stop();
+    void this.#peers.get(address)?.close();
     this.#peers.delete(address);
   }
 
@@ -82,9 +82,7 @@ class Network implements MemoryNetwork {
   }
 
   #deliverFrames(): void {
-    const deliveries = this.#deliveries;
-    this.#deliveries = [];
-    for (const { frame, from, to } of deliveries) {
+    for (const { frame, from, to } of this.#deliveries.splice(0)) {
       const receiver = typeof to === "string" ? this.#peers.get(to) : to;
       // A frame in flight is lost if a partition begins or its receiver stops, but not if its sender stops.
       if (receiver === undefined || !receiver.isUp) continue;
@@ -110,47 +108,28 @@ class Peer implements Transport {
   }
 
   connect(address: string): PeerConnection {
-    const known = this.#connections.get(address);
-    if (known !== undefined) return known;
     const network = this.#network;
-    const connection: PeerConnection = {
+    return this.#connections.getOrInsertComputed(address, () => ({
       send: (frame) => this.#post(frame, address),
       ...versions,
       get store() {
         return network.storeAt(address);
       },
-    };
-    this.#connections.set(address, connection);
-    return connection;
+    }));
   }
 
   listen(receive: FrameReceiver): void {
     this.#receive = receive;
   }
 
-  close(): Promise<void> {
-    this.stop();
-    return Promise.resolve();
-  }
-
-  stop(): void {
+  async close(): Promise<void> {
     this.isUp = false;
   }
 
+  /** The reply connection is bound to the sending peer, and not to a later peer at the same address. */
   receive(frame: Frame, from: Peer): void {
-    this.#receive?.(frame, this.#replyConnectionTo(from));
-  }
-
-  /** Returns the reply connection, which is bound to the sending peer and not to a later peer at the same address. */
-  #replyConnectionTo(peer: Peer): PeerConnection {
-    const known = this.#replyConnections.get(peer);
-    if (known !== undefined) return known;
-    const connection: PeerConnection = {
-      send: (frame) => this.#post(frame, peer),
-      ...versions,
-    };
-    this.#replyConnections.set(peer, connection);
-    return connection;
+    const connect = (): PeerConnection => ({ send: (reply) => this.#post(reply, from), ...versions });
+    this.#receive?.(frame, this.#replyConnections.getOrInsertComputed(from, connect));
   }
 
   #post(frame: Frame, to: Peer | string): void {

@@ -19,11 +19,7 @@ export function abandonedError(
 
 /** Returns the error of an operation that reached its deadline. Its reason code does not depend on the cause. */
 export function timeoutError(outcome: UnfinishedOutcome, isContended: boolean): OperationError {
-  return isContended
-    ? abandonedError(
-        outcome,
-        "timed out because of contention with other operations on the same keys",
-        contentionMetadata,
-      )
-    : abandonedError(outcome, "no quorum answered in time");
+  if (!isContended) return abandonedError(outcome, "no quorum answered in time");
+  const why = "timed out because of contention with other operations on the same keys";
+  return abandonedError(outcome, why, contentionMetadata);
 }

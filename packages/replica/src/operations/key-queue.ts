@@ -103,10 +103,8 @@ export function removeRoundOperations(queue: KeyQueue, operations: readonly Oper
  * of this process may run before them (R17).
  */
 export function moveInDoubtToFront(queue: KeyQueue): void {
-  const numbered = queue.operations.flatMap((operation) =>
-    operation.doubt === undefined ? [] : [{ operation, number: operation.doubt.number }],
-  );
-  const inDoubt = numbered.toSorted((a, b) => a.number - b.number).map(({ operation }) => operation);
+  const numberOf = ({ doubt }: Operation): number => doubt?.number ?? 0;
+  const inDoubt = queue.operations.filter(hasUnknownOutcome).toSorted((a, b) => numberOf(a) - numberOf(b));
   queue.operations = [...inDoubt, ...queue.operations.filter(({ doubt }) => doubt === undefined)];
 }
 

@@ -48,11 +48,7 @@ export interface StepWrite<Output> {
 }
 
 /** The result of a {@link TransactionStep} that leaves the register unchanged. */
-interface StepKeep<Output> {
-  readonly kind: "keep";
-  /** The value returned to the caller. */
-  readonly output: Output;
-}
+type StepKeep<Output> = Extract<Decision<Output>, { readonly kind: "keep" }>;
 
 /** The result of an operation on a register that a transaction has locked. Nothing was read or changed. */
 export class LockedBy {

@@ -3,15 +3,13 @@ import { BoundedMap } from "@quorate/primitives";
 import { type ProposerId, type StoreId, majority } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
+import { peersMax } from "./peers.ts";
 
 /** The interval at which the wall-clock time is piggybacked on a frame to each member. */
 const reportIntervalMs = 1_000;
 
 /** A member that sends frames without the time for this long has a clock without the method `wall`. */
 const reportTimeoutMs = 5_000;
-
-/** The maximum number of stores that are tracked. A cluster has far fewer. */
-const storesMax = 64;
 
 export type TimeFields = Pick<Frame, "wallMs" | "agreedMs">;
 
@@ -27,11 +25,11 @@ export class WallClocks {
   readonly #clock: Clock;
   readonly #configuration: () => Configuration | undefined;
   /** The clock offset of each store. Network latency makes each clock appear slightly behind. */
-  readonly #clocks = new BoundedMap<StoreId, number>(storesMax);
+  readonly #clocks = new BoundedMap<StoreId, number>(peersMax);
   /** The time reported by a node that knows the clocks of all members. */
   #agreed: number | undefined;
-  readonly #reportedAtMs = new BoundedMap<StoreId, number>(storesMax);
-  readonly #processes = new BoundedMap<StoreId, { readonly id: ProposerId; readonly sinceMs: number }>(storesMax);
+  readonly #reportedAtMs = new BoundedMap<StoreId, number>(peersMax);
+  readonly #processes = new BoundedMap<StoreId, { readonly id: ProposerId; readonly sinceMs: number }>(peersMax);
 
   constructor(self: StoreId, clock: Clock, configuration: () => Configuration | undefined) {
     this.#self = self;

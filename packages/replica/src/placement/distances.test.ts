@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { isNear, isWorthForwarding, quorumDistance } from "./distances.ts";
+import { isNear, isWorthForwarding } from "./distances.ts";
+import { quorumDistance } from "../peers/peers.ts";
 
 /** Round trips between three regions, in milliseconds. */
 const [ab, ac, bc] = [21.8, 169, 189.2];

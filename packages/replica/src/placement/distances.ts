@@ -1,9 +1,10 @@
 import { dataQuorum, votersOf } from "@quorate/membership";
-import { type StoreId, majority } from "@quorate/synod";
+import type { StoreId } from "@quorate/synod";
 import { tuning } from "../api/tuning.ts";
 import { sameBytes } from "../encoding/bytes.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
+import { quorumDistance } from "../peers/peers.ts";
 
 const { nearMs, slowFactor, windowMsMin } = tuning;
 
@@ -160,16 +161,4 @@ export function isWorthForwarding({ owner, forwarded, own, others }: RoundTrips)
   // The distance between the owner and another member is at least the difference of their distances from here.
   const nearest = others.reduce((least, other) => Math.min(least, Math.abs(other - owner) || owner), owner);
   return (forwarded ?? owner + nearest) < 2 * own;
-}
-
-/** Returns the round-trip time to the nearest quorum, which needs a majority of each group. */
-export function quorumDistance<Store>(
-  groups: readonly (readonly Store[])[],
-  distanceOf: (store: Store) => number,
-): number {
-  const distances = groups.map((group) => {
-    const ascending = group.map(distanceOf).toSorted((a, b) => a - b);
-    return ascending[majority(group.length) - 1] ?? 0;
-  });
-  return Math.max(...distances);
 }

@@ -22,16 +22,17 @@ export class BackupResolver {
 
   /** Returns the backup entry for a register's accepted `value`, or undefined if the key is deleted. */
   settle(key: string, value: Uint8Array): BackupEntry | undefined {
-    const { payload, version, tag, transactionState } = decodeContent(value);
+    const stored = decodeContent(value);
+    const { transactionState } = stored;
     for (const { key: other, write } of transactionState?.commitRecord?.secondaryUpdates ?? []) {
       // Copy the payload, so that one retained value does not keep the store's entire page in memory.
       const copied = write?.payload && { ...write, payload: copyOf(write.payload) };
       this.#writes.set(pendingWriteKey(transactionState?.commitRecord?.transaction, other), copied ?? write);
     }
     const write = transactionState?.lock && this.#takePendingWrite(key, transactionState.lock);
-    if (write !== undefined)
-      return toBackupEntry(key, write.payload, write.assigned?.version ?? version + 1, write.tag);
-    return toBackupEntry(key, payload, version, tag);
+    const { payload, tag } = write ?? stored;
+    const version = write === undefined ? stored.version : (write.assigned?.version ?? stored.version + 1);
+    return payload && { key, payload, version, ...(tag !== undefined && { tag }) };
   }
 
   /** Returns the revision of the entry for `value`; undefined if a transaction has locked it, and may have replaced it. */
@@ -48,16 +49,6 @@ export class BackupResolver {
     this.#writes.delete(writeKey);
     return write;
   }
-}
-
-function toBackupEntry(
-  key: string,
-  payload: Uint8Array | undefined,
-  version: number,
-  tag: string | undefined,
-): BackupEntry | undefined {
-  if (payload === undefined) return undefined;
-  return tag === undefined ? { key, payload, version } : { key, payload, version, tag };
 }
 
 function pendingWriteKey(transaction: string | undefined, key: string): string {

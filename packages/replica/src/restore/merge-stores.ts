@@ -1,11 +1,11 @@
 import type { MergeablePage } from "@quorate/membership/internal";
-import { type Ballot, isZeroBallot } from "@quorate/synod";
 import type { BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import { reservedEnd } from "../encoding/keys.ts";
 import { mergeSnapshotPages } from "../backup/merge-pages.ts";
 import { type Rollback, createRollbackFilter, findRollbacks } from "../backup/rollbacks.ts";
 import { readRecords } from "../encoding/transaction-record.ts";
 import type { SurvivingStore } from "./survey.ts";
+import { toScanPage } from "../acceptor/store-requests.ts";
 
 /** The page size per store. One page of every store is in memory at a time. */
 const pageEntriesMax = 1_000;
@@ -50,13 +50,5 @@ function findStoreRollbacks(stores: readonly SurvivingStore[]): Promise<readonly
 
 /** Reads the next page of a store, without registers that hold only a promise. */
 async function readPage(store: SurvivingStore, after: string, entriesMax: number): Promise<MergeablePage> {
-  const { entries, last } = await store.list(after, entriesMax, bytesMax);
-  const [keys, ballots, values]: [string[], Ballot[], Uint8Array[]] = [[], [], []];
-  for (const [key, { accepted, value }] of entries) {
-    if (value === undefined || isZeroBallot(accepted)) continue;
-    keys.push(key);
-    ballots.push(accepted);
-    values.push(value);
-  }
-  return { keys, ballots, values, end: last ? undefined : (entries.at(-1)?.[0] ?? after) };
+  return toScanPage(await store.list(after, entriesMax, bytesMax), store.head.registers, true);
 }

@@ -54,10 +54,10 @@ export interface MemberStore<Store extends SurvivingStore> {
  * not possible.
  */
 export function surveyStores<Store extends SurvivingStore>(stores: readonly Store[]): Survey<Store> | string {
-  const states = stores.map((store) => ({ store, state: readDurableState(store.head) }));
-  const clusterStores = states.flatMap(({ store, state }) =>
-    state && adoptedConfiguration(state) ? [{ store, state }] : [],
-  );
+  const clusterStores = stores.flatMap((store) => {
+    const state = readDurableState(store.head);
+    return state && adoptedConfiguration(state) ? [{ store, state }] : [];
+  });
   const clusters = [...new Set(clusterStores.map(({ state }) => state.identity.cluster))];
   const [cluster, ...others] = clusters;
   if (cluster === undefined) return "none of these stores belongs to a cluster";

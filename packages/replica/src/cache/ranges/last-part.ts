@@ -14,25 +14,18 @@ export async function findTailStart(
   { from, end }: KeyRange,
   { entriesMax, bytesMax }: { readonly entriesMax: number; readonly bytesMax: number },
 ): Promise<string> {
-  const keys = await (store.lastKeys?.(from, end, entriesMax) ??
-    scanForLastKeys(store, { from, end }, entriesMax, bytesMax));
+  // Scans the entire range, and keeps only the last `entriesMax` keys.
+  const scanForLastKeys = async (): Promise<readonly string[]> => {
+    let last: string[] = [];
+    for (let after = cursorBefore(from); ;) {
+      const { entries, last: isEnd } = await store.list(after, pageEntries, bytesMax, end);
+      const keys = entries.map(([key]) => key);
+      const within = keys.filter((key) => isInRange(key, { from, end }));
+      last = [...last, ...within].slice(-entriesMax);
+      after = keys.at(-1) ?? after;
+      if (isEnd || (end !== undefined && compareKeys(after, end) >= 0)) return last.toReversed();
+    }
+  };
+  const keys = await (store.lastKeys?.(from, end, entriesMax) ?? scanForLastKeys());
   return keys.length < entriesMax ? from : (keys.at(-1) ?? from);
-}
-
-/** Scans the entire range, and keeps only the last `entriesMax` keys. */
-async function scanForLastKeys(
-  store: AcceptorStore,
-  { from, end }: KeyRange,
-  entriesMax: number,
-  bytesMax: number,
-): Promise<readonly string[]> {
-  let last: string[] = [];
-  for (let after = cursorBefore(from); ;) {
-    const { entries, last: isEnd } = await store.list(after, pageEntries, bytesMax, end);
-    const keys = entries.map(([key]) => key);
-    const within = keys.filter((key) => isInRange(key, { from, end }));
-    last = [...last, ...within].slice(-entriesMax);
-    after = keys.at(-1) ?? after;
-    if (isEnd || (end !== undefined && compareKeys(after, end) >= 0)) return last.toReversed();
-  }
 }

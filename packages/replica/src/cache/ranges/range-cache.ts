@@ -24,10 +24,8 @@ export interface RangeQuery {
   readonly bytesMax: number;
 }
 
-/** A store read in progress, and the concurrent writes that it may miss. */
-interface PendingRead {
-  readonly written: Map<string, Register | undefined>;
-}
+/** The writes that a store read in progress may miss. */
+type MissedWrites = Map<string, Register | undefined>;
 
 /** The approximate memory per entry besides its key and value, including the data that listings cache for it. */
 const entryBytes = 800;
@@ -57,7 +55,7 @@ export class RangeCache {
   #written: (readonly [string, Register | undefined])[] = [];
   #writtenBytes = 0;
   #writesSinceUse = 0;
-  readonly #pendingReads = new Set<PendingRead>();
+  readonly #pendingReads = new Set<MissedWrites>();
   #uses = 0;
 
   /** `onBytes` is called with the cache's memory usage whenever it changes. */
@@ -69,7 +67,7 @@ export class RangeCache {
   /** Called after a register was durably written or removed. */
   written(key: string, register: Register | undefined): void {
     this.deleted.written(key);
-    for (const { written } of this.#pendingReads) written.set(key, register);
+    for (const written of this.#pendingReads) written.set(key, register);
     // A queued write is also applied to a range that is cached later, so the writes after it must follow.
     if (this.#ranges.length === 0 && this.#written.length === 0) return;
     if (++this.#writesSinceUse > queuedWritesMax) return this.#clear();
@@ -110,7 +108,7 @@ export class RangeCache {
 
   /** Call this before reading from the store. The returned function caches the result, and returns its checksum. */
   beginRead(): (after: string, end: string | undefined, entries: readonly Entry[]) => number {
-    const read: PendingRead = { written: new Map() };
+    const read: MissedWrites = new Map();
     this.#pendingReads.add(read);
     return (after, end, entries) => {
       this.#pendingReads.delete(read);
@@ -121,7 +119,7 @@ export class RangeCache {
     };
   }
 
-  #insertRange(range: CachedRange, { written }: PendingRead): void {
+  #insertRange(range: CachedRange, written: MissedWrites): void {
     const { from, end } = range;
     // Skip an empty range, because lookups would find it instead of the cached range that contains its start key.
     if (end !== undefined && compareKeys(from, end) >= 0) return;
@@ -192,20 +190,13 @@ export class RangeCache {
     if (range === undefined) return;
     const { entries, hashes } = range;
     const at = lowerBoundIndex(entries, key);
-    const before = entries[at]?.[0] === key ? entries[at] : undefined;
-    if (before !== undefined) this.#bytes -= bytesOf(before);
-    if (register?.value === undefined) {
-      // Registers that hold only a promise, or were garbage-collected, are not cached.
-      if (before === undefined) return;
-      entries.splice(at, 1);
-      hashes.splice(at, 1);
-      return;
-    }
-    const entry: Entry = [key, register];
-    this.#bytes += bytesOf(entry);
-    entries.splice(at, before === undefined ? 0 : 1, entry);
-    hashes.splice(at, before === undefined ? 0 : 1, hashOfEntry(entry));
-    if (entries.length > rangeEntriesMax) this.#truncate(range, (entries[rangeEntriesMax / 2] as Entry)[0]);
+    // Registers that hold only a promise, or were garbage-collected, are not cached.
+    const added: Entry[] = register?.value === undefined ? [] : [[key, register]];
+    const replaced = entries.splice(at, entries[at]?.[0] === key ? 1 : 0, ...added);
+    hashes.splice(at, replaced.length, ...added.map(hashOfEntry));
+    this.#bytes += weightOf(added) - weightOf(replaced);
+    if (added.length > 0 && entries.length > rangeEntriesMax)
+      this.#truncate(range, (entries[rangeEntriesMax / 2] as Entry)[0]);
   }
 
   #rangeOf(key: string): CachedRange | undefined {
@@ -229,7 +220,7 @@ function leastRecentlyUsed(ranges: readonly CachedRange[]): CachedRange {
   return ranges.reduce((least, each) => (each.usedAt < least.usedAt ? each : least));
 }
 
-function hashOfEntry([key, { accepted }]: Entry): number {
+export function hashOfEntry([key, { accepted }]: Entry): number {
   return hashKeyAndBallot(key, accepted);
 }
 

@@ -1,13 +1,14 @@
 import type { ScanPage } from "@quorate/membership";
-import type { Ballot, Register } from "@quorate/synod";
+import type { Ballot } from "@quorate/synod";
 import type { FencedBody } from "../../api/frame.ts";
 import type { AcceptorStore } from "../../api/ports.ts";
 import { compareKeys, isInRange, keyAfter } from "../../encoding/keys.ts";
-import { addToChecksum, emptySum, hashKeyAndBallot, joinChecksums } from "../../encoding/digest.ts";
+import { addToChecksum, emptySum, joinChecksums } from "../../encoding/digest.ts";
 import { type CachedPage, type DeletedPages, isAllDeleted } from "./deleted-pages.ts";
-import type { RangeQuery, RangeCache } from "./range-cache.ts";
+import { type RangeQuery, type RangeCache, hashOfEntry } from "./range-cache.ts";
 
 type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
+type ScanQuery = { readonly [Field in keyof ScanBody]?: ScanBody[Field] | undefined };
 
 /** The store and the range cache from which a scan reads, and its page limits. */
 export interface StoreRanges {
@@ -15,6 +16,7 @@ export interface StoreRanges {
   readonly ranges: RangeCache;
   readonly pageEntriesMax: number;
   readonly pageBytesMax: number;
+  /** Returns the number of registers, excluding the configuration register. */
   readonly total: () => number;
 }
 
@@ -32,7 +34,7 @@ const confirmation = { readsMax: 256, entriesMax: 256 };
 
 /** Returns a store's accepted values for a listing (R21), including those of all requests processed before it. */
 export async function scanRange(
-  { after = "", end, entriesMax = 1, sum: requesterSum, values }: ScanBody,
+  { after = "", end, entriesMax = 1, sum: requesterSum, values }: ScanQuery,
   context: Source,
 ): Promise<ScanPage> {
   const { pageEntriesMax, pageBytesMax, total } = context;
@@ -103,10 +105,6 @@ async function readRangePage(query: RangeQuery, { store, ranges }: Source): Prom
   // Registers that have only a promise are not listed.
   const range = { from: keyAfter(after), end };
   const entries = read.filter(([key, { value }]) => value !== undefined && isInRange(key, range));
-  const sum = cacheResult?.(after, upTo === undefined ? end : keyAfter(upTo), entries) ?? checksumOf(entries);
-  return { entries, sum, upTo };
-}
-
-function checksumOf(entries: readonly (readonly [string, Register])[]): number {
-  return entries.reduce((sum, [key, { accepted }]) => addToChecksum(sum, hashKeyAndBallot(key, accepted)), emptySum);
+  const sum = cacheResult?.(after, upTo === undefined ? end : keyAfter(upTo), entries);
+  return { entries, sum: sum ?? entries.map(hashOfEntry).reduce(addToChecksum, emptySum), upTo };
 }
