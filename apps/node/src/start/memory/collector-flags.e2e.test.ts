@@ -45,6 +45,10 @@ it("quorate start sets the collector's flags", async () => {
   expect(await pretenures(start)).toBe(false);
 });
 
+it("quorate start compiles functions early", async () => {
+  expect(await isOn("--invocation-count-for-maglev=30", start)).toBe(true);
+});
+
 it("a node that cannot re-execute itself sets them too", async () => {
   expect(await pretenures(start, ["ipc"])).toBe(false);
 });

@@ -31,6 +31,13 @@ const commonFlags = [
   "--no-turbo-fast-api-calls",
 ];
 
+/**
+ * By default, a function is interpreted or barely compiled until it has run 500 times with unchanged types. V8's middle
+ * tier compiles quickly, so starting it earlier makes the first thousands of requests cheaper.
+ */
+const warmUpFlags = ["--invocation-count-for-maglev=30", "--minimum-invocations-after-ic-update=30"];
+const noMaglev = "--no-maglev";
+
 /** The settings of V8 that differ between the programs. They apply to every thread. */
 export interface HeapProfile {
   readonly semiSpaceMebibytes: number;
@@ -65,7 +72,7 @@ function nodeCollectorFlags(mebibytes: number): string[] {
   // On a busy host, a background thread frees buffers later than new ones arrive.
   const flags = ["--no-concurrent-array-buffer-sweeping", "--heap-growing-percent=30"];
   // V8's middle tier can take 35 MiB to compile the path of a request. Without it, a node only warms up later.
-  return mebibytes < smallMebibytes / 2 ? [...flags, "--no-maglev"] : flags;
+  return mebibytes < smallMebibytes / 2 ? [...flags, noMaglev] : flags;
 }
 
 /**
@@ -79,7 +86,8 @@ export async function configureHeap(profileOf: ProfileOf): Promise<void> {
     Object.assign(process.env, variables);
     await replaceProcess([...flags, ...process.execArgv, ...process.argv.slice(1)]);
   }
-  for (const flag of [...commonFlags, ...profileOf(processMemoryBytes()).collectorFlags]) {
+  const { collectorFlags } = profileOf(processMemoryBytes());
+  for (const flag of [...commonFlags, ...collectorFlags, ...(collectorFlags.includes(noMaglev) ? [] : warmUpFlags)]) {
     if (!givenFlags().includes(flag.replaceAll(/^--(no-)?|=.*/g, ""))) setFlagsFromString(flag);
   }
 }
