@@ -27,7 +27,9 @@ async function loadForClient(): Promise<unknown> {
   const { loadBundle } = await import("./load-bundle.ts");
   const bundled = loadBundle(`${import.meta.dirname}/cli/bundle.cjs`, process.argv[2] ?? "");
   // Node.js 26 can abort during a fast API call. V8 accepts cached code only under the flags with which it was saved,
-  // so they are off only after the bundle has been loaded, and until its code is saved.
+  // so they are off only after the bundle has been loaded, and until its code is saved. The same holds for the code of
+  // Node.js's own modules, which take three times as long to load without it.
+  for (const name of ["http2", "crypto", "perf_hooks", "worker_threads", "zlib"]) process.getBuiltinModule(name);
   const { setFlagsFromString } = process.getBuiltinModule("node:v8");
   setFlagsFromString("--no-turbo-fast-api-calls");
   process.prependOnceListener("exit", () => setFlagsFromString("--turbo-fast-api-calls"));
