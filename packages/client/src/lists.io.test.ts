@@ -73,18 +73,18 @@ describe("listing keys", () => {
     ]);
   });
 
-  it.each(["leaves", "finishes"])("releases a snapshot that it %s", async (how) => {
+  it.each(["leaves", "finishes"])("releases a snapshot that it %s before the loop ends", async (how) => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     const next = "k~0.1.2~01234567";
-    const released = Promise.withResolvers<string>();
+    const released: string[] = [];
     node.on["List"] = ({ after, release = false }: { after: string; release?: boolean }) => {
-      if (release) released.resolve(after);
+      if (release) released.push(after);
       const entries = [{ key: "k", value: Buffer.of(1), revision: "r", version: 1 }];
       return { entries, next: after === "" ? next : "", mark: "" };
     };
     for await (const _ of client.listKeys()) if (how === "leaves") break;
-    expect([await released.promise, node.callCount("List")]).toEqual([next, how === "leaves" ? 2 : 3]);
+    expect([released, node.callCount("List")]).toEqual([[next], how === "leaves" ? 2 : 3]);
   });
 
   it("passes the option snapshot on", async () => {

@@ -2,7 +2,6 @@ import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
 import { QuorateError } from "./error.ts";
 import {
-  describeValue,
   invalidArgument,
   requireBooleans,
   requireOptions,
@@ -161,17 +160,19 @@ async function* iteratePages<Listed>(
   let hasYielded = false;
   /** The last cursor that names a snapshot on a node. */
   let open: string | undefined;
-  const release = async (): Promise<void> => {
+  let releasing: Promise<unknown> | undefined;
+  const release = (): void => {
     if (open === undefined) return;
     // A node that ignores `release` returns a page, which the limit keeps small.
     const page = { ...first, after: open, limit: 1, release: true };
     open = undefined;
     // If this fails, the snapshot expires.
-    await fetchPage(page, { ...options, signal: undefined, timeoutMs: releaseTimeoutMs }).catch(() => undefined);
+    releasing = fetchPage(page, { ...options, signal: undefined, timeoutMs: releaseTimeoutMs }).catch(() => undefined);
   };
-  let isYielding = false;
+  let hasLastFetchSucceeded = false;
   try {
     while (left > 0) {
+      hasLastFetchSucceeded = false;
       const page = { ...first, after, limit: left < pageMax ? left : 0 };
       const fetched = await fetchPage(page, options).catch((error: unknown) => {
         // Entries that have been yielded cannot be taken back.
@@ -183,40 +184,31 @@ async function* iteratePages<Listed>(
       if (fetched === undefined) continue;
       const { entries, next, compared } = fetched;
       if (openCursorPattern.test(next)) open = next;
-      else void release();
+      else release();
       if (compared) onProgress?.(compared);
       hasYielded ||= entries.length > 0;
-      isYielding = true;
+      hasLastFetchSucceeded = true;
       yield entries;
-      isYielding = false;
       if (next === "") return;
       left -= entries.length;
     }
   } finally {
-    // A caller that has left its loop may close the client next. An error is not delayed.
-    const releasing = release();
-    if (isYielding && options.signal?.aborted !== true) await releasing;
+    release();
+    // The caller may close the client next, which would leave the snapshot to slow writes. An error is not delayed.
+    if (hasLastFetchSucceeded && options.signal?.aborted !== true) await releasing;
   }
 }
 
 function firstPageOf(options: ListOptions): ListPart {
   requireOptions<Omit<ListOptions, "withTtl">>(options, pageOptionNames);
   const { prefix = "", after = "", limit, reverse = false, snapshot = false, onProgress } = options;
-  for (const [name, flag] of Object.entries({ reverse, snapshot })) {
-    if (typeof flag !== "boolean") throw invalidArgument(`${name} must be true or false, got ${describeValue(flag)}`);
-  }
+  requireBooleans({ reverse, snapshot });
   for (const [name, text] of Object.entries({ prefix, after })) if (text !== "") requireText(name, text);
   if (limit !== undefined) requireLimit(limit);
   if (onProgress !== undefined && typeof onProgress !== "function")
     throw invalidArgument(`onProgress must be a function, got ${typeName(onProgress)}`);
   if (snapshot && (after !== "" || limit !== undefined))
     throw invalidArgument("`snapshot` cannot be combined with `after` or `limit`");
-  return {
-    ...defaultListPart,
-    prefix,
-    after,
-    reverse,
-    snapshot,
-    ...(options.snapshot === false && { noSnapshot: true }),
-  };
+  const page = { ...defaultListPart, prefix, after, reverse, snapshot };
+  return options.snapshot === false ? { ...page, noSnapshot: true } : page;
 }

@@ -60,13 +60,15 @@ export function writeCount(sink: Sink, writeOut: WriteOut | undefined, name: str
 }
 
 const lineFeed = 0x0a;
+/** As bytes, because a sink would escape and encode a string for every entry of a list. */
+const newline = Buffer.of(lineFeed);
 
 /** Prints a key and its value on separate lines, or only the value. */
 export function writeEntry(sink: Sink, key: string, value: Uint8Array, valueOnly: boolean): void {
   if (!valueOnly) writeKey(sink, key);
   sink.write(value);
   // A redirected value must be exact, so it gets no newline. A terminal gets one to keep the prompt on its own line.
-  if (!valueOnly || (sink.isTTY === true && value.at(-1) !== lineFeed)) sink.write("\n");
+  if (!valueOnly || (sink.isTTY === true && value.at(-1) !== lineFeed)) sink.write(newline);
 }
 
 /** Prints a key on a line of its own. Like a value, it is exact if the output is redirected. */

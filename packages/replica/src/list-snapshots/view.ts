@@ -90,8 +90,8 @@ export class View {
     const found: ViewPage["found"][number][] = [];
     let bytes = 0;
     // The saved values may be far more, or far larger, than those that have replaced them in the store.
-    for (const [key, { accepted, value }] of this.#overlay(entries, range, upTo)) {
-      if (value === undefined || !keys.has(key)) continue;
+    for (const [key, { accepted, value }] of keys.select(this.#overlay(entries, range, upTo), (entry) => entry[0])) {
+      if (value === undefined) continue;
       const isFull = found.length >= entriesMax || bytes >= this.#owner.pageBytesMax;
       if (isFull && found.length > 0) return { found, upTo: found.at(-1)?.key };
       found.push({ key, ballot: accepted, value });

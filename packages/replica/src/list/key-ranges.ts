@@ -26,6 +26,15 @@ export class KeyRanges {
     return part !== undefined && compareKeys(part.from, key) <= 0;
   }
 
+  /** Returns the contained ones of some items that are sorted by key. A single range needs no test of each. */
+  select<Item>(sorted: readonly Item[], keyOf: (item: Item) => string): readonly Item[] {
+    if (this.parts.length > 1) return sorted.filter((item) => this.has(keyOf(item)));
+    const indexOf = (bound: string) =>
+      findFirstIndex(sorted.length, (at) => compareKeys(keyOf(sorted[at] as Item), bound) >= 0);
+    const { from, end } = this.cover;
+    return sorted.slice(indexOf(from), end === undefined ? undefined : indexOf(end));
+  }
+
   /** Returns the lowest contained key that is not below `key`. */
   firstFrom(key: string): string | undefined {
     const part = this.parts[this.#indexFrom(key)];

@@ -3,7 +3,7 @@ import { type MergedKey, lowestEndOf, mergePages } from "@quorate/membership/int
 import { type Ballot, type Quorum, type StoreId, isQuorum } from "@quorate/synod";
 import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "../encoding/keys.ts";
-import { findFirstIndex } from "../encoding/search.ts";
+import { KeyRanges } from "./key-ranges.ts";
 
 /** The result of a quorum scan for one key. */
 export interface ScannedKey {
@@ -50,10 +50,8 @@ export function mergeQuorumPages(
   { from, end }: KeyRange,
   context: Context,
 ): PassResult {
-  const [merged, least] = [[...mergePages(pages)], lowestEndOf(pages)];
-  const indexOf = (bound: string) =>
-    findFirstIndex(merged.length, (at) => compareKeys((merged[at] as MergedKey<StoreId>).key, bound) >= 0);
-  const inRange = merged.slice(indexOf(from), end === undefined ? undefined : indexOf(end));
+  const least = lowestEndOf(pages);
+  const inRange = new KeyRanges([{ from, end }]).select([...mergePages(pages)], ({ key }) => key);
   const found = inRange.map((each) => judgeKey(each, pages.size, context));
   const coversRange = least === undefined || (end !== undefined && compareKeys(least, end) >= 0);
   return { found, upTo: coversRange ? undefined : least, stores: [...pages.keys()] };
