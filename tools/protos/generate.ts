@@ -82,8 +82,16 @@ const modules = {
   "descriptors.ts": emitDescriptorsModule([...files, "grpc/health/v1/health.proto"]),
   "session-codec.ts": emitSessionCodec(["SessionRequest", "SessionResponses"].map((name) => parsed.lookupType(name))),
 };
-const peerMessages = ["ScanPage", "Filled", "Compare", "Compared", "Fetch", "Told", "Relay", "Relayed"];
-const peerCodec = emitPeerCodec(peerMessages.map((name) => parsed.lookupType(`quorate.v1.${name}`)));
+const peerMessages = [
+  ["Prepare", "Promised", "Collect", "PrepareAll", "Forget", "Ticket", "Forward", "Chosen", "Relay", "Relayed"],
+  ["ScanPage", "Filled", "Compare", "Compared", "Fetch", "Told"],
+  ["ListKeys", "KeyPage", "Scan", "Follow", "Pause", "ReadView", "Cut", "CutEpoch", "ListRecords"],
+  ["ConfigurationLink", "ConfigurationLinks", "Announcement", "Reserve", "Level", "Met", "Probed", "Refused"],
+].flat();
+/** These are written by hand, row by row, which needs no intermediate arrays. */
+const readOnlyPeerMessages = ["PromisedAll", "Proposal", "ConditionalAccept", "RecordPage", "Attempted"];
+const lookUp = (names: readonly string[]) => names.map((name) => parsed.lookupType(`quorate.v1.${name}`));
+const peerCodec = emitPeerCodec(lookUp(peerMessages), lookUp([...peerMessages, ...readOnlyPeerMessages]));
 const peerCodecPath = "packages/transport-grpc/src/gen/peer-codec.ts";
 
 function checkCommitted(path: string, content: string): void {

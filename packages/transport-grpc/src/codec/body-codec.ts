@@ -10,6 +10,8 @@ export type BodyOf<Kind> = Extract<Body, { readonly kind: Kind }>;
 export interface BodyCodec<Own> {
   /** Estimates the encoded size in bytes, so that the writer need not move the fields to fit the length prefix. */
   readonly bytes?: (body: Own) => number;
+  /** The field is a number instead of a nested message, so `write` writes the field itself. */
+  readonly isScalar?: true;
   /** Writes the fields. Throws a RangeError for numbers that cannot be encoded. */
   readonly write: (writer: WireWriter, body: Own, processes: ProcessTable) => void;
   /**
@@ -74,4 +76,16 @@ export function processAt(position: number, processes: Processes): ProposerId {
   throw new DecodeError(
     `a peer message refers to proposer index ${position}, but the highest index in its frame is ${processes.length - 1}`,
   );
+}
+
+/** Returns a required field. Throws if it is missing. */
+export function requireField<Part>(part: Part | null | undefined, name: string): Part {
+  if (part !== null && part !== undefined) return part;
+  throw new DecodeError(`a peer message is missing the required field "${name}"`);
+}
+
+/** Returns an integer that travels as a double. Throws a RangeError if it is negative or not a safe integer. */
+export function checkUint(value: number, name: string): number {
+  if (Number.isSafeInteger(value) && value >= 0) return value;
+  throw new RangeError(`${name} in a peer message must be an integer from 0 to 2^53 - 1, got ${value}`);
 }

@@ -194,6 +194,9 @@ describe("decoding a malformed frame", () => {
     ["a fractional floor counter", serializeRawFrame({ floorCounter: 0.5 }), notInteger],
     ["an epoch that is NaN", serializeRawFrame({ epoch: Number.NaN }), notInteger],
     ["an attempt above the safe integers", frameBytesWith({ attempt: 2 ** 53, probe: {} }), notInteger],
+    ["a fractional number of keys", frameBytesWith({ page: { total: 0.5 } }), notInteger],
+    ["a negative adopted epoch", frameBytesWith({ adopted: -1 }), notInteger],
+    ["a level above 32 bits", frameBytesWith({ note: { level: 2 ** 32 } }), "above 2^32 - 1"],
     ["a message without a body", frameBytesWith({ attempt: 1 }), "no body"],
     [
       "a message with two bodies of a later version",

@@ -2,8 +2,7 @@ import { DecodeError, WireReader } from "@quorate/protos/contract";
 import type { Frame, Message, RequestBody, ResponseBody } from "@quorate/replica";
 import { isRequestBody } from "@quorate/replica/internal";
 import { codecForField } from "./codecs.ts";
-import { checkUint, readGeneratedBody } from "./decode-generated.ts";
-import { type Processes, processAt } from "./body-codec.ts";
+import { type Processes, checkUint, processAt } from "./body-codec.ts";
 import {
   emptyPrefix,
   findReceivedPrefix,
@@ -143,5 +142,5 @@ function readBodies(
     reader.skip();
     return undefined;
   }
-  return [codec === "generated" ? readGeneratedBody(reader, processes) : codec.read(reader, processes)];
+  return [codec.read(reader, processes)];
 }

@@ -1,40 +1,24 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import type { Ballot, RecordSummary, Report } from "@quorate/replica";
+import type { RecordSummary, Report } from "@quorate/replica";
 import { copyShortLived } from "@quorate/replica/internal";
+import * as wire from "../gen/peer-codec.ts";
+import { checkBallot, checkDrawnBallot, checkEncodable, isZeroBallot, writeNestedBallot } from "./ballot-codec.ts";
 import {
   type BodyCodecs,
   type BodyOf,
   type Processes,
   type ProcessTable,
   processAt,
+  requireField,
   retainValue,
 } from "./body-codec.ts";
-import {
-  checkId,
-  checkKeys,
-  estimateTextsSize,
-  readRecordSummary,
-  writeRecordSummary,
-} from "./record-summary-codec.ts";
-import {
-  checkBallot,
-  checkDrawnBallot,
-  checkEncodable,
-  isZeroBallot,
-  readBallot,
-  requireField,
-  writeBallot,
-} from "./round-codec.ts";
+import { checkId, checkKeys, estimateTextsSize, writeRecordSummary } from "./record-summary-codec.ts";
 
 /** Codecs for the prepare phase of a transaction (M5). */
 export const prepareAllCodecs: BodyCodecs<"prepareAll" | "promisedAll"> = {
   prepareAll: {
     bytes: ({ keys }) => 22 + estimateTextsSize(keys),
-    write: (writer, { keys, ballot, transaction }, processes) => {
-      for (const key of keys) writer.text(1, key);
-      writeBallot(writer, 2, ballot, processes);
-      if (transaction !== undefined) writer.text(3, transaction);
-    },
+    write: wire.writePrepareAll,
     read: readPrepareAll,
   },
   promisedAll: {
@@ -45,18 +29,10 @@ export const prepareAllCodecs: BodyCodecs<"prepareAll" | "promisedAll"> = {
 };
 
 function readPrepareAll(reader: WireReader, processes: Processes): BodyOf<"prepareAll"> {
-  const keys: string[] = [];
-  let ballot: Ballot | undefined;
-  let transaction: string | undefined;
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) keys.push(reader.text());
-    else if (field === 2) ballot = checkDrawnBallot(readBallot(reader, processes));
-    else if (field === 3) transaction = checkId(reader.text());
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return { kind: "prepareAll", keys: checkKeys(keys), ballot: requireField(ballot, "ballot"), transaction };
+  const { keys, ballot: proposed, transaction } = wire.readPrepareAll(reader, processes);
+  const ballot = checkDrawnBallot(requireField(proposed, "ballot"));
+  if (transaction !== undefined) checkId(transaction);
+  return { kind: "prepareAll", keys: checkKeys(keys), ballot, transaction };
 }
 
 function estimateReportSize({ value, previous }: Report): number {
@@ -77,11 +53,13 @@ function writePromisedAll(
       positions ??= new Map();
       position = positions.size + 1;
       positions.set(record.id, position);
-      writeRecordSummary(writer, 1, record);
+      writer.begin(1, record.id.length + estimateTextsSize(record.keys));
+      writeRecordSummary(writer, record);
+      writer.end();
     }
     writeReport(writer, report, position, processes);
   }
-  writeBallot(writer, 3, floor, processes);
+  writeNestedBallot(writer, 3, floor, processes);
 }
 
 function writeReport(
@@ -102,37 +80,17 @@ function writeReport(
 }
 
 function readPromisedAll(reader: WireReader, processes: Processes): BodyOf<"promisedAll"> {
-  const records: RecordSummary[] = [];
-  const reports: Report[] = [];
-  let floor: Ballot | undefined;
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 2) reports.push(readReport(reader, records, processes));
-    else if (field === 1) records.push(readRecordSummary(reader));
-    else if (field === 3) floor = readBallot(reader, processes);
-    else reader.skip();
-  }
-  reader.leave(outer);
+  const { records, reports: received, floor } = wire.readPromisedAll(reader, processes);
+  const reports = received.map((report) => decodeReport(report, records, processes));
   if (records.length > 1 && new Set(records.map(({ id }) => id)).size < records.length)
     throw new DecodeError("malformed peer message: a promise has two records with the same transaction id");
   return { kind: "promisedAll", reports, floor: requireField(floor, "floor") };
 }
 
-function readReport(reader: WireReader, records: readonly RecordSummary[], processes: Processes): Report {
-  let [epoch, counter, position, recordPosition] = [0, 0, 0, 0];
-  let value: Uint8Array | undefined;
-  let previous: Uint8Array | undefined;
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) epoch = reader.varint();
-    else if (field === 2) counter = reader.varint();
-    else if (field === 3) position = reader.varint();
-    else if (field === 4) value = retainValue(reader.bytes(), copyShortLived);
-    else if (field === 5) recordPosition = reader.varint();
-    else if (field === 6) previous = retainValue(reader.bytes(), copyShortLived);
-    else reader.skip();
-  }
-  reader.leave(outer);
+function decodeReport(report: wire.KeyReportReceived, records: readonly RecordSummary[], processes: Processes): Report {
+  const { epoch, counter, proposer: position, record: recordPosition } = report;
+  const value = report.value && retainValue(report.value, copyShortLived);
+  const previous = report.previous && retainValue(report.previous, copyShortLived);
   const accepted = checkBallot({ epoch, counter, proposer: processAt(position, processes) });
   // The converse is valid: the response to a recovery omits the values that its transaction did not write.
   if (value !== undefined && isZeroBallot(accepted))

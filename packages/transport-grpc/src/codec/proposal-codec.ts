@@ -1,6 +1,7 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import type { Ballot, ProposerId, TransactionRecord } from "@quorate/replica";
+import type { Ballot, TransactionRecord } from "@quorate/replica";
 import { copyOf, copyShortLived } from "@quorate/replica/internal";
+import * as wire from "../gen/peer-codec.ts";
 import {
   type BodyCodecs,
   type BodyOf,
@@ -12,7 +13,7 @@ import {
 } from "./body-codec.ts";
 import { checkLength } from "./copies-codec.ts";
 import { checkId, checkKeys, checkRecordKeys, estimateTextsSize } from "./record-summary-codec.ts";
-import { checkBallot, checkDrawnBallot, checkEncodable } from "./round-codec.ts";
+import { checkBallot, checkDrawnBallot, checkEncodable } from "./ballot-codec.ts";
 
 /** Codecs for accepting, committing and forgetting a transaction (M2 to M4), and for its stored record (M11). */
 export const proposalCodecs: BodyCodecs<"acceptAll" | "commit" | "committed" | "forget" | "recordPage"> = {
@@ -22,29 +23,22 @@ export const proposalCodecs: BodyCodecs<"acceptAll" | "commit" | "committed" | "
       writeProposal(writer, body, processes);
       if (body.previous === undefined) writer.bool(9, true);
     },
-    read: (reader, processes) => {
-      const columns = readProposal(reader, processes);
-      const { id, keys, ballots, values } = columns;
-      checkLength(values, keys);
-      return { kind: "acceptAll", id, keys, ballots, values, previous: previousOf(columns), next: nextOf(columns) };
-    },
+    read: (reader, processes) => decodeAcceptAll(wire.readProposal(reader), processes),
   },
   commit: {
     bytes: estimateProposalSize,
     write: writeProposal,
     read: (reader, processes) => {
-      const columns = readProposal(reader, processes);
-      const { id, keys, ballots } = columns;
-      return { kind: "commit", id, keys, ballots, next: nextOf(columns) };
+      const proposal = wire.readProposal(reader);
+      const ballots = ballotsOf(proposal, processes);
+      return { kind: "commit", id: proposal.id, keys: proposal.keys, ballots, next: nextOf(proposal, processes) };
     },
   },
   committed: emptyCodec({ kind: "committed" }),
   forget: {
     bytes: ({ ids }) => estimateTextsSize(ids),
-    write: (writer, { ids }) => {
-      for (const id of ids) writer.text(1, id);
-    },
-    read: readForget,
+    write: wire.writeForget,
+    read: (reader) => ({ kind: "forget", ids: wire.readForget(reader).ids }),
   },
   recordPage: {
     bytes: ({ records }) => records.reduce((bytes, record) => bytes + estimateProposalSize(record), 2),
@@ -64,16 +58,6 @@ export const proposalCodecs: BodyCodecs<"acceptAll" | "commit" | "committed" | "
 /** A proposal, a commit request or a record. All three are encoded as a `Proposal`. */
 type Proposal = Pick<TransactionRecord, "id" | "keys" | "ballots"> &
   Partial<Pick<BodyOf<"acceptAll">, "values" | "previous" | "next">>;
-
-/** A received `Proposal`. Only `id`, `keys` and `ballots` have been validated. */
-interface ProposalColumns extends Pick<TransactionRecord, "id" | "keys" | "ballots"> {
-  readonly epoch: number;
-  readonly proposer: ProposerId;
-  readonly nextCounter: number;
-  readonly values: readonly Uint8Array[];
-  readonly previous: readonly Uint8Array[];
-  readonly isCommitted: boolean;
-}
 
 function estimateProposalSize({ id, keys, values, previous }: Proposal): number {
   let bytes = 10 + id.length + 4 * keys.length + estimateTextsSize(keys);
@@ -106,77 +90,56 @@ function counterOf(ballot: Ballot, first: Ballot): number {
   );
 }
 
-function readProposal(reader: WireReader, processes: Processes): ProposalColumns {
-  let id = "";
-  let [epoch, position, nextCounter] = [0, 0, 0];
-  let isCommitted = false;
-  const keys: string[] = [];
-  const counters: number[] = [];
-  const values: Uint8Array[] = [];
-  const previous: Uint8Array[] = [];
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 5) keys.push(reader.text());
-    else if (field === 6) counters.push(reader.varint());
-    // New values stay in the register cache, whereas the commit drops the previous ones.
-    else if (field === 7) values.push(retainValue(reader.bytes(), copyOf));
-    else if (field === 8) previous.push(retainValue(reader.bytes(), copyShortLived));
-    else if (field === 1) id = reader.text();
-    else if (field === 2) epoch = reader.varint();
-    else if (field === 3) position = reader.varint();
-    else if (field === 4) nextCounter = reader.varint();
-    else if (field === 9) isCommitted = reader.bool();
-    else reader.skip();
-  }
-  reader.leave(outer);
-  checkId(id);
-  checkLength(counters, checkKeys(keys));
-  const proposer = processAt(position, processes);
-  const ballots = counters.map((counter) => checkDrawnBallot(checkBallot({ epoch, counter, proposer })));
-  return { id, keys, ballots, epoch, proposer, nextCounter, values, previous, isCommitted };
+/** Converts a received `Proposal` that has values, and validates it. */
+export function decodeAcceptAll(proposal: wire.ProposalReceived, processes: Processes): BodyOf<"acceptAll"> {
+  const { id, keys } = proposal;
+  const ballots = ballotsOf(proposal, processes);
+  checkLength(proposal.values, keys);
+  // New values stay in the register cache, whereas the commit drops the previous ones.
+  const values = proposal.values.map((value) => retainValue(value, copyOf));
+  return {
+    kind: "acceptAll",
+    id,
+    keys,
+    ballots,
+    values,
+    previous: previousOf(proposal),
+    next: nextOf(proposal, processes),
+  };
 }
 
-function nextOf({ ballots, epoch, proposer, nextCounter }: ProposalColumns): Ballot {
-  if (ballots.every(({ counter }) => counter < nextCounter))
-    return checkBallot({ epoch, counter: nextCounter, proposer });
+/** Returns the ballot of each key. Throws if these, the id or the keys are invalid. */
+function ballotsOf(proposal: wire.ProposalReceived, processes: Processes): readonly Ballot[] {
+  const { id, keys, epoch, counters } = proposal;
+  checkId(id);
+  checkLength(counters, checkKeys(keys));
+  const proposer = processAt(proposal.proposer, processes);
+  return counters.map((counter) => checkDrawnBallot(checkBallot({ epoch, counter, proposer })));
+}
+
+function nextOf({ epoch, proposer, counters, next }: wire.ProposalReceived, processes: Processes): Ballot {
+  if (counters.every((counter) => counter < next))
+    return checkBallot({ epoch, counter: next, proposer: processAt(proposer, processes) });
   throw new DecodeError(
-    `malformed peer message: the next ballot must be above all ballots of its transaction, got counter ${nextCounter}`,
+    `malformed peer message: the next ballot must be above all ballots of its transaction, got counter ${next}`,
   );
 }
 
-function previousOf({ keys, previous, isCommitted }: ProposalColumns): readonly Uint8Array[] | undefined {
-  if (!isCommitted) {
+function previousOf({ keys, previous, committed }: wire.ProposalReceived): readonly Uint8Array[] | undefined {
+  if (!committed) {
     checkLength(previous, keys);
-    return previous;
+    return previous.map((value) => retainValue(value, copyShortLived));
   }
   if (previous.length === 0) return undefined;
   throw new DecodeError("malformed peer message: a transaction that is marked committed must have no previous values");
 }
 
-function readForget(reader: WireReader): BodyOf<"forget"> {
-  const ids: string[] = [];
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) ids.push(reader.text());
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return { kind: "forget", ids };
-}
-
 function readRecordPage(reader: WireReader, processes: Processes): BodyOf<"recordPage"> {
-  const records: TransactionRecord[] = [];
-  let isLast = false;
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) {
-      const columns = readProposal(reader, processes);
-      const { id, keys, ballots } = columns;
-      records.push({ id, keys: checkRecordKeys(keys), ballots, previous: previousOf(columns) });
-    } else if (field === 2) isLast = reader.bool();
-    else reader.skip();
-  }
-  reader.leave(outer);
+  const { records: proposals, last: isLast } = wire.readRecordPage(reader);
+  const records = proposals.map((proposal) => {
+    const ballots = ballotsOf(proposal, processes);
+    return { id: proposal.id, keys: checkRecordKeys(proposal.keys), ballots, previous: previousOf(proposal) };
+  });
   // The requester would ask for the same page forever.
   if (records.length === 0 && !isLast)
     throw new DecodeError("malformed peer message: only the last page of transaction records may be empty");

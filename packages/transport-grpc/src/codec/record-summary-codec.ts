@@ -2,13 +2,11 @@ import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/c
 import type { RecordSummary } from "@quorate/replica";
 import { isReserved } from "@quorate/replica/internal";
 
-/** Writes a record summary as field `field`. */
-export function writeRecordSummary(writer: WireWriter, field: number, { id, keys, isCommitted }: RecordSummary): void {
-  writer.begin(field, id.length + estimateTextsSize(keys));
+/** Writes the fields of a record summary. */
+export function writeRecordSummary(writer: WireWriter, { id, keys, isCommitted }: RecordSummary): void {
   writer.text(1, id);
   for (const key of keys) writer.text(2, key);
   if (isCommitted) writer.bool(3, true);
-  writer.end();
 }
 
 /** Reads what {@link writeRecordSummary} writes. */

@@ -2,7 +2,7 @@ import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/c
 import type { ResponseBody, Ballot, Message, RequestBody } from "@quorate/replica";
 import { copyShortLived, copyOf } from "@quorate/replica/internal";
 import { type BodyOf, type Processes, type ProcessTable, processAt, retainValue } from "./body-codec.ts";
-import { checkBallot, isZeroBallot, checkEncodable } from "./round-codec.ts";
+import { checkBallot, isZeroBallot, checkEncodable } from "./ballot-codec.ts";
 
 /**
  * The messages that make up nearly all traffic. A node starts rounds for many keys with consecutive attempt numbers, so

@@ -1,6 +1,7 @@
 import { DecodeError } from "@quorate/protos/contract";
+import * as wire from "../gen/peer-codec.ts";
 import { type BodyCodecs, processAt } from "./body-codec.ts";
-import { checkBallot, checkDrawnBallot, checkEncodable } from "./round-codec.ts";
+import { checkBallot, checkDrawnBallot, checkEncodable } from "./ballot-codec.ts";
 
 const hashBytes = 4;
 
@@ -11,27 +12,13 @@ export const ticketCodecs: BodyCodecs<"ticket"> = {
     write: (writer, { ticket, keyHashes, ttlMs }, processes) => {
       const hashes = Buffer.alloc(hashBytes * keyHashes.length);
       keyHashes.forEach((hash, at) => hashes.writeUInt32LE(hash, hashBytes * at));
-      writer.varint(1, checkEncodable(ticket).epoch);
-      writer.varint(2, ticket.counter);
-      writer.varint(3, processes.position(ticket.proposer));
-      writer.bytes(4, hashes);
-      writer.varint(5, ttlMs);
+      const { epoch, counter, proposer } = checkEncodable(ticket);
+      wire.writeTicket(writer, { epoch, counter, proposer: processes.position(proposer), keyHashes: hashes, ttlMs });
     },
     read: (reader, processes) => {
-      let [epoch, counter, position, ttlMs] = [0, 0, 0, 0];
-      let keyHashes: readonly number[] = [];
-      const outer = reader.enter();
-      for (let field = reader.next(); field !== 0; field = reader.next()) {
-        if (field === 1) epoch = reader.varint();
-        else if (field === 2) counter = reader.varint();
-        else if (field === 3) position = reader.varint();
-        else if (field === 4) keyHashes = readHashes(reader.bytes());
-        else if (field === 5) ttlMs = reader.varint();
-        else reader.skip();
-      }
-      reader.leave(outer);
-      const ticket = checkDrawnBallot(checkBallot({ epoch, counter, proposer: processAt(position, processes) }));
-      return { kind: "ticket", ticket, keyHashes, ttlMs };
+      const { epoch, counter, proposer, keyHashes, ttlMs } = wire.readTicket(reader);
+      const ticket = checkDrawnBallot(checkBallot({ epoch, counter, proposer: processAt(proposer, processes) }));
+      return { kind: "ticket", ticket, keyHashes: readHashes(keyHashes), ttlMs };
     },
   },
 };

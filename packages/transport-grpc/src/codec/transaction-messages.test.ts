@@ -167,7 +167,7 @@ describe("decoding a malformed transaction message", () => {
     ["a stored record with a duplicate key", page({ keys: ["a", "a"] }), "distinct keys"],
     ["a stored record with too few previous values", page({ previous: [one] }), "has 1 entries"],
     ["an empty page that is not the last", { recordPage: {} }, "only the last page"],
-    ["an offset above the safe integers", { records: { offset: 2 ** 53 } }, "must be an integer"],
+    ["an offset above the safe integers", { records: { offset: 2 ** 53 } }, "above 2^53 - 1"],
   ])("rejects %s", (_, message, error) => {
     expect(() => decode(message)).toThrow(error);
   });
