@@ -1,9 +1,7 @@
 import { type MemberWatchResponseReceived, services } from "@quorate/protos/calls";
-import type { SessionHeader } from "@quorate/protos/contract";
 import { type MembershipState, membershipStateOf } from "./cluster.ts";
-import type { Call, Ended } from "./connection/call.ts";
-import type { Endpoint } from "./connection/endpoint.ts";
-import type { CallResult } from "./connection/method.ts";
+import type { Ended } from "./connection/call.ts";
+import { NodeStream } from "./connection/node-stream.ts";
 import { decodeHeader } from "./connection/unary-call.ts";
 import { requireOptions } from "./input/validate.ts";
 import { backoffMsMin, memberWatchMs } from "./limits.ts";
@@ -21,7 +19,9 @@ export async function* watchMembership(
   requireOptions(options);
   let last: MembershipState | undefined;
   for (;;) {
-    const stream = await runner.openStream(name, options, StateStream.open);
+    const stream = await runner.openStream(name, options, (endpoint, ...limits) =>
+      new StateStream(endpoint).open(...limits),
+    );
     try {
       for (let received; (received = await nextState(runner, stream, options)) !== undefined;) {
         const state = membershipStateOf(received);
@@ -63,47 +63,11 @@ function nextState(
 }
 
 /** One stream. Each message has the complete state, so it keeps only the latest. */
-class StateStream {
-  readonly endpoint: Endpoint;
-  header: SessionHeader | null = null;
-  #call: Call | undefined;
+class StateStream extends NodeStream {
+  protected readonly target = { path, request: requestSerialize({ withChanges: true }) };
   #unread: MemberWatchResponseReceived | undefined;
   #ended: Ended | undefined;
   #wake: () => void = () => {};
-
-  private constructor(endpoint: Endpoint) {
-    this.endpoint = endpoint;
-  }
-
-  static open(
-    this: void,
-    endpoint: Endpoint,
-    limitMs: number,
-    stop: AbortSignal,
-    limitMsMax: number,
-  ): Promise<CallResult<StateStream>> {
-    const stream = new StateStream(endpoint);
-    return endpoint.waitUntilOpen(stream, limitMs, stop, limitMsMax, (settle) => {
-      stream.#call = endpoint.startBidiCall(path, {
-        message(bytes) {
-          stream.#unread = responseDeserialize(bytes);
-          stream.#wake();
-          if (stream.header !== null) return;
-          stream.header = decodeHeader(stream.#unread.header);
-          settle({ kind: "answered", response: stream });
-        },
-        ended(how) {
-          stream.#ended = how;
-          stream.#wake();
-          if (stream.header === null)
-            settle(how.kind === "error" ? { kind: "refused", error: how } : { kind: "unsent" });
-        },
-      });
-      if (stream.#call === undefined) return settle({ kind: "unsent" });
-      stream.#call.write(requestSerialize({ withChanges: true }));
-      stream.#call.end();
-    });
-  }
 
   async next(): Promise<MemberWatchResponseReceived | Ended> {
     for (;;) {
@@ -115,6 +79,17 @@ class StateStream {
   }
 
   close(): void {
-    this.#call?.cancel();
+    this.call?.cancel();
+  }
+
+  protected receive(bytes: Buffer): void {
+    this.#unread = responseDeserialize(bytes);
+    this.header ??= decodeHeader(this.#unread.header);
+    this.#wake();
+  }
+
+  protected onEnded(how: Ended): void {
+    this.#ended = how;
+    this.#wake();
   }
 }

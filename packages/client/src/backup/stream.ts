@@ -1,8 +1,9 @@
-import type { BackupPartReceived, SessionFailure, SessionHeader } from "@quorate/protos/contract";
+import type { BackupPartReceived, SessionFailure } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
-import { type Call, createFailure } from "../connection/call.ts";
+import { type Ended, createFailure } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
+import { NodeStream } from "../connection/node-stream.ts";
 import { decodeHeader } from "../connection/unary-call.ts";
 import { type QuorateError, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
@@ -42,6 +43,8 @@ const idleTimeoutMs = 90_000;
 
 /** Additional retryable reasons: the errors with which a node stops waiting for a snapshot. */
 const transientReasons: ReadonlySet<string> = new Set(["MEMBER_UNREACHABLE", "RECONFIG_IN_PROGRESS"]);
+
+const incomplete = createFailure(status.UNAVAILABLE, "the backup stream ended before it was complete");
 
 /**
  * Starts a backup, whose messages `read` converts. `timeoutMs` limits only the time to find a node, and to move to
@@ -97,8 +100,8 @@ async function startWithRetries<Part extends Preamble>(
   const { timeoutMs, signal } = runner.resolveOptions("backup", options);
   const deadline = platform.now() + timeoutMs;
   for (let round = 0, leftMs = timeoutMs; ; round++) {
-    const stream = await runner.openStream("backup", { timeoutMs: leftMs, signal }, (...args) =>
-      BackupStream.open(method, ...args),
+    const stream = await runner.openStream("backup", { timeoutMs: leftMs, signal }, (endpoint, ...limits) =>
+      new BackupStream(endpoint, method).open(...limits),
     );
     stream.closeOnAbort(signal);
     let part = await stream.next();
@@ -117,52 +120,18 @@ async function startWithRetries<Part extends Preamble>(
 }
 
 /** The client side of one backup stream. */
-class BackupStream<Part extends Preamble> {
-  readonly endpoint: Endpoint;
-  /** The header of the stream's first message. */
-  header: SessionHeader | null = null;
-  private call: Call | undefined;
+class BackupStream<Part extends Preamble> extends NodeStream {
+  protected readonly target;
+  private readonly decode: (bytes: Buffer) => Part;
   private readonly buffered: (Part | SessionFailure)[] = [];
   private wake: () => void = () => {};
   private signal: AbortSignal | undefined;
   private stopped: QuorateError | undefined;
 
-  private constructor(endpoint: Endpoint) {
-    this.endpoint = endpoint;
-  }
-
-  /** Resolves with the stream when its first message arrives. */
-  static open<Part extends Preamble>(
-    { path, requestSerialize, responseDeserialize }: BackupMethod<Part>,
-    endpoint: Endpoint,
-    limitMs: number,
-    signal: AbortSignal,
-    limitMsMax: number,
-  ): Promise<CallResult<BackupStream<Part>>> {
-    const stream = new BackupStream<Part>(endpoint);
-    let isOpen = false;
-    return endpoint.waitUntilOpen(stream, limitMs, signal, limitMsMax, (settle) => {
-      stream.call = endpoint.startBidiCall(path, {
-        message: (bytes) => {
-          const part = responseDeserialize(bytes);
-          if (isOpen) return stream.enqueue(part);
-          stream.header = decodeHeader(part.header);
-          isOpen = true;
-          settle({ kind: "answered", response: stream });
-        },
-        ended: (how) => {
-          const error =
-            how.kind === "error"
-              ? how
-              : createFailure(status.UNAVAILABLE, "the backup stream ended before it was complete");
-          if (isOpen) stream.enqueue(error);
-          else settle(how.kind === "unsent" ? how : { kind: "refused", error });
-        },
-      });
-      if (stream.call === undefined) return settle({ kind: "unsent" });
-      stream.call.write(requestSerialize({}));
-      stream.call.end();
-    });
+  constructor(endpoint: Endpoint, { path, requestSerialize, responseDeserialize }: BackupMethod<Part>) {
+    super(endpoint);
+    this.target = { path, request: requestSerialize({}) };
+    this.decode = responseDeserialize;
   }
 
   /** Closes the stream when this signal is aborted. */
@@ -198,6 +167,20 @@ class BackupStream<Part extends Preamble> {
   close(): void {
     offAbort(this.signal, this.stop);
     this.call?.cancel();
+  }
+
+  protected receive(bytes: Buffer): void {
+    const part = this.decode(bytes);
+    if (this.hasBegun) this.enqueue(part);
+    else this.header = decodeHeader(part.header);
+  }
+
+  protected onEnded(how: Ended): void {
+    this.enqueue(how.kind === "error" ? how : incomplete);
+  }
+
+  protected override failureToOpen(how: Ended): CallResult<never> {
+    return super.failureToOpen(how.kind === "ok" ? incomplete : how);
   }
 
   private readonly stop = (): void => {

@@ -156,10 +156,8 @@ export class NetworkSource implements Source, StreamEvents {
         ? undefined
         : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - this.runner.platform.now());
     try {
-      const stream = await this.runner.openStream(
-        "watch",
-        { timeoutMs, signal },
-        (endpoint, limitMs, stop, limitMsMax) => WatchStream.open(endpoint, limitMs, stop, this, limitMsMax),
+      const stream = await this.runner.openStream("watch", { timeoutMs, signal }, (endpoint, ...limits) =>
+        new WatchStream(endpoint, this).open(...limits),
       );
       if (stream.header?.clusterId) this.foreignSince = undefined;
       return stream;

@@ -1,8 +1,7 @@
-import type { SessionFailure, SessionHeader, WatchEventReceived } from "@quorate/protos/contract";
+import type { SessionFailure, WatchEventReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
-import type { Call } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
-import type { CallResult } from "../connection/method.ts";
+import { NodeStream } from "../connection/node-stream.ts";
 import type { Connection } from "../connection/transport.ts";
 import { decodeHeader } from "../connection/unary-call.ts";
 import { parseUint64 } from "../input/integer.ts";
@@ -25,51 +24,22 @@ export interface StreamEvents {
 }
 
 /** The client side of one `Watch.Watch` stream, which carries all watches on one node. */
-export class WatchStream {
-  readonly endpoint: Endpoint;
-  /** The header of the last message. */
-  header: SessionHeader | null = null;
+export class WatchStream extends NodeStream {
   /** Whether the stream can still deliver events. */
   isOpen = true;
+  protected readonly target: { readonly path: string } = { path };
   private readonly events: StreamEvents;
   private readonly connection: Connection | undefined;
-  private hasBegun = false;
-  private call: Call | undefined;
   private readonly listeners = new Map<number, Listener>();
   private readonly ids = new Map<Listener, number>();
   private nextId = 1;
   private missedHeartbeats = 0;
   private timer: Timer | undefined;
 
-  private constructor(endpoint: Endpoint, events: StreamEvents) {
-    this.endpoint = endpoint;
+  constructor(endpoint: Endpoint, events: StreamEvents) {
+    super(endpoint);
     this.events = events;
     this.connection = endpoint.current;
-  }
-
-  /** Resolves with the stream when its first message arrives. */
-  static open(
-    endpoint: Endpoint,
-    limitMs: number,
-    signal: AbortSignal,
-    events: StreamEvents,
-    limitMsMax: number = limitMs,
-  ): Promise<CallResult<WatchStream>> {
-    const stream = new WatchStream(endpoint, events);
-    return endpoint.waitUntilOpen(stream, limitMs, signal, limitMsMax, (settle) => {
-      stream.call = endpoint.startBidiCall(path, {
-        message: (bytes) => {
-          stream.receive(bytes);
-          if (!stream.hasBegun) settle({ kind: "answered", response: stream });
-          stream.hasBegun = true;
-        },
-        ended: (how) => {
-          if (stream.hasBegun) stream.end("broken");
-          else settle(how.kind === "error" ? { kind: "refused", error: how } : { kind: "unsent" });
-        },
-      });
-      if (stream.call === undefined) settle({ kind: "unsent" });
-    });
   }
 
   /** Creates a watch for the listener, resuming from its position. */
@@ -105,7 +75,7 @@ export class WatchStream {
     this.call?.cancel();
   }
 
-  private receive(bytes: Buffer): void {
+  protected receive(bytes: Buffer): void {
     if (!this.isOpen) return;
     this.missedHeartbeats = 0;
     this.timer ??= this.endpoint.platform.setInterval(() => this.checkHeartbeat(), heartbeatMs).unref();
@@ -135,6 +105,10 @@ export class WatchStream {
   }
 
   /** Counts timer ticks instead of elapsed time, so that a blocked event loop counts as only one missed heartbeat. */
+  protected onEnded(): void {
+    this.end("broken");
+  }
+
   private checkHeartbeat(): void {
     // Heartbeats wait behind a large event or response.
     if (this.connection?.isTransferring === true) this.missedHeartbeats = 0;
