@@ -416,26 +416,8 @@ export function membershipStateOf(received: MemberWatchResponseReceived): Member
   };
 }
 
-function changeOf({
-  id,
-  state,
-  epoch,
-  members,
-  added,
-  removed,
-  moved,
-  abortCause,
-  detail,
-}: ChangeReceived): MembershipChange {
-  const change = {
-    id,
-    state: state as MembershipChange["state"],
-    epoch: parseUint64(epoch),
-    members,
-    added,
-    removed,
-    moved,
-  };
+function changeOf({ id, state, epoch, abortCause, detail, ...names }: ChangeReceived): MembershipChange {
+  const change = { id, state: state as MembershipChange["state"], epoch: parseUint64(epoch), ...names };
   return abortCause === "ABORT_CAUSE_UNSPECIFIED" ? change : { ...change, abortCause, detail };
 }
 

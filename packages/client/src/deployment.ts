@@ -213,9 +213,7 @@ function findMismatch(reports: readonly Report[]): QuorateError | undefined {
 
 /** Returns each distinct description once, after the names of its nodes. */
 function describeGroups(reports: readonly Report[], describe: (report: Report) => string): readonly string[] {
-  return [...new Set(reports.map(describe))].map(
-    (text) => `${namesOf(reports.filter((report) => describe(report) === text))}: ${text}`,
-  );
+  return Array.from(Map.groupBy(reports, describe), ([text, group]) => `${namesOf(group)}: ${text}`);
 }
 
 function namesOf(reports: readonly Report[]): string {

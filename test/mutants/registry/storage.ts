@@ -105,8 +105,8 @@ const snapshots = mutantsOf("R51", [
     "healing-after-torn-batch",
     "healing appends to a log without removing the rest of a torn batch",
     "files/append.ts",
-    "    await file.truncate(end);\n    await file.sync();\n    let at = end;",
-    "    let at = (await file.stat()).size;",
+    "  await file.truncate(end);\n  await file.sync();\n  let at = end;",
+    "  let at = (await file.stat()).size;",
     heal("continues a log that ends in a torn batch"),
   ],
   [

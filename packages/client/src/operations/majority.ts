@@ -23,10 +23,8 @@ export interface Vote {
  * then that of the earliest vote.
  */
 export function rankClusters(votes: readonly Vote[]): readonly (readonly Vote[])[] {
-  const ids = new Set(votes.map(({ header }) => header?.clusterId));
-  return [...ids]
-    .map((id) => votes.filter(({ header }) => header?.clusterId === id))
-    .toSorted((one, other) => other.length - one.length || sizeOf(other) - sizeOf(one));
+  const clusters = [...Map.groupBy(votes, ({ header }) => header?.clusterId).values()];
+  return clusters.toSorted((one, other) => other.length - one.length || sizeOf(other) - sizeOf(one));
 }
 
 /** How long after the first response to wait for the `pending` ones of `total` endpoints. */

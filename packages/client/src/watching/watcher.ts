@@ -184,20 +184,14 @@ export class Watcher<Event> implements Watching<Event>, Listener {
 
 /** Returns a watch that failed to start: its first `next()` rejects with the error. */
 export function createFailedWatch(error: unknown): Watching<never> {
-  let isErrorDelivered = false;
+  // oxlint-disable-next-line require-yield -- the error is all that this watch delivers
+  const events = (async function* (): AsyncGenerator<never, undefined> {
+    throw error;
+  })();
   const watching: Watching<never> = {
-    next: async () => {
-      if (isErrorDelivered) return iterationDone;
-      isErrorDelivered = true;
-      throw error;
-    },
-    return: async () => {
-      isErrorDelivered = true;
-      return iterationDone;
-    },
-    close: () => {
-      isErrorDelivered = true;
-    },
+    next: () => events.next(),
+    return: () => events.return(undefined),
+    close: () => void events.return(undefined),
     [Symbol.asyncIterator]: () => watching,
   };
   return watching;

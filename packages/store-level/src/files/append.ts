@@ -11,21 +11,17 @@ export async function appendRecords(
   { name, end }: Pick<LogFile, "name" | "end">,
   records: Iterable<Buffer> | AsyncIterable<Buffer>,
 ): Promise<void> {
-  const file = await open(join(directory, name), "r+");
-  try {
-    await file.truncate(end);
-    await file.sync();
-    let at = end;
-    for await (const record of records) {
-      for (let rest = encodeLogRecord(at, record); rest.length > 0;) {
-        const { bytesWritten } = await file.write(rest, 0, rest.length, at);
-        rest = rest.subarray(bytesWritten);
-        at += bytesWritten;
-      }
-      // A disk reorders unsynced writes, and a torn record before a complete one would look like corruption.
-      await file.sync();
+  await using file = await open(join(directory, name), "r+");
+  await file.truncate(end);
+  await file.sync();
+  let at = end;
+  for await (const record of records) {
+    for (let rest = encodeLogRecord(at, record); rest.length > 0;) {
+      const { bytesWritten } = await file.write(rest, 0, rest.length, at);
+      rest = rest.subarray(bytesWritten);
+      at += bytesWritten;
     }
-  } finally {
-    await file.close();
+    // A disk reorders unsynced writes, and a torn record before a complete one would look like corruption.
+    await file.sync();
   }
 }

@@ -4,10 +4,6 @@ import { open } from "node:fs/promises";
 export async function syncDirectory(path: string): Promise<void> {
   // Windows cannot open directories, and its file systems journal directory entries.
   if (process.platform === "win32") return;
-  const handle = await open(path, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(path, "r");
+  await handle.sync();
 }
