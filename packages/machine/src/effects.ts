@@ -1,4 +1,12 @@
-import { checkExactFields, isRecord, isSimilarName, describeValue, isObject } from "./fields.ts";
+import {
+  checkExactFields,
+  checkInteger,
+  checkText,
+  isRecord,
+  isSimilarName,
+  describeValue,
+  isObject,
+} from "./fields.ts";
 import { type Json, encodeJsonOrThrow } from "./json.ts";
 import { type MachineNames, checkName, checkTransitionName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
@@ -189,7 +197,7 @@ export function parseEffectChanges(effects: unknown, machine: MachineNames): Eff
   const changes = Object.entries(effects)
     .filter(([, effect]) => effect !== undefined)
     .map(([name, effect]) => {
-      const where = `effects[${JSON.stringify(checkLabel("an effect name", name))}]`;
+      const where = `effects[${JSON.stringify(checkText("an effect name", name, nameLengthMax))}]`;
       return [name, effect === null ? null : parseEffect(effect, where, machine)] as const;
     });
   // Plain assignment would drop an effect named "__proto__".
@@ -211,7 +219,7 @@ function parseEffect(effect: unknown, where: string, machine: MachineNames): Sta
     ...(onDone === undefined ? {} : { onDone: checkTransitionName(`${where}.onDone`, onDone, machine) }),
     ...(onError === undefined ? {} : { onError: checkTransitionName(`${where}.onError`, onError, machine) }),
     ...checkEffectTiming(effect, where),
-    ...(queue === undefined ? {} : { queue: checkLabel(`${where}.queue`, queue) }),
+    ...(queue === undefined ? {} : { queue: checkText(`${where}.queue`, queue, nameLengthMax) }),
     ...(meta === undefined ? {} : { meta: encodeJsonOrThrow(meta, `${where}.meta`) }),
     ...(ifPending !== "queue" && { ifPending }),
   };
@@ -244,21 +252,26 @@ export function checkEffectTiming(
 function parseLimit(limit: unknown, where: string): EffectLimit {
   const { key, concurrency, rate } = checkObject(where, limit, limitFields);
   return {
-    ...(key !== undefined && { key: checkLabel(`${where}.key`, key) }),
-    ...(concurrency !== undefined && { concurrency: checkCount(`${where}.concurrency`, concurrency, concurrencyMax) }),
+    ...(key !== undefined && { key: checkText(`${where}.key`, key, nameLengthMax) }),
+    ...(concurrency !== undefined && {
+      concurrency: checkInteger(`${where}.concurrency`, concurrency, 1, concurrencyMax),
+    }),
     ...(rate !== undefined && { rate: parseRate(rate, `${where}.rate`) }),
   };
 }
 
 function parseRate(rate: unknown, where: string): EffectLimit["rate"] {
   const { count, perMs } = checkObject(where, rate, ["count", "perMs"]);
-  return { count: checkCount(`${where}.count`, count, rateCountMax), perMs: checkDuration(`${where}.perMs`, perMs, 1) };
+  return {
+    count: checkInteger(`${where}.count`, count, 1, rateCountMax),
+    perMs: checkDuration(`${where}.perMs`, perMs, 1),
+  };
 }
 
 function parseRetryPolicy(given: unknown, where: string): Pick<StartedEffect, "attempts" | "delayMs" | "maxDelayMs"> {
   const retry = checkObject(where, given, retryFields);
   const attempts =
-    retry["attempts"] === undefined ? 5 : checkCount(`${where}.attempts`, retry["attempts"], attemptsMax);
+    retry["attempts"] === undefined ? 5 : checkInteger(`${where}.attempts`, retry["attempts"], 1, attemptsMax);
   const [first, longest] = ["delayMs", "maxDelayMs"].map((field) =>
     retry[field] === undefined ? undefined : checkDuration(`${where}.${field}`, retry[field], 0),
   );
@@ -277,17 +290,7 @@ function checkObject(what: string, value: unknown, fields: readonly string[]): R
   return value;
 }
 
-function checkCount(what: string, value: unknown, max: number): number {
-  if (typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= max) return value;
-  throw new TypeError(`${what} must be an integer between 1 and ${max}, got ${describeValue(value)}`);
-}
-
 function checkDuration(what: string, value: unknown, min: number): number {
   if (typeof value === "number" && value >= min && value <= durationMax) return Math.round(value);
   throw new TypeError(`${what} must be between ${min} and ${durationMax} (24h), got ${describeValue(value)}`);
-}
-
-function checkLabel(what: string, value: unknown): string {
-  if (typeof value === "string" && value !== "" && value.length <= nameLengthMax) return value;
-  throw new TypeError(`${what} must be a string of 1 to ${nameLengthMax} characters, got ${describeValue(value)}`);
 }

@@ -126,3 +126,15 @@ export function isSimilarName(field: string, name: string): boolean {
   const isSwapped = a[same] === b[same + 1] && a[same + 1] === b[same];
   return suffixesMatch(1, 0) || suffixesMatch(0, 1) || suffixesMatch(1, 1) || (isSwapped && suffixesMatch(2, 2));
 }
+
+/** Returns the value. Throws a TypeError unless it is an integer in the inclusive range. */
+export function checkInteger(what: string, value: unknown, min: number, max: number): number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return value;
+  throw new TypeError(`${what} must be an integer between ${min} and ${max}, got ${describeValue(value)}`);
+}
+
+/** Returns the value. Throws a TypeError unless it is a non-empty string of at most `lengthMax` characters. */
+export function checkText(what: string, value: unknown, lengthMax: number): string {
+  if (typeof value === "string" && value !== "" && value.length <= lengthMax) return value;
+  throw new TypeError(`${what} must be a string of 1 to ${lengthMax} characters, got ${describeValue(value)}`);
+}

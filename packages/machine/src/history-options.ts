@@ -1,5 +1,5 @@
 import { checkOptions } from "@quorate/primitives";
-import { describeValue, isObject } from "./fields.ts";
+import { checkInteger, describeValue, isObject } from "./fields.ts";
 
 /** Configures the history that each instance of a machine keeps. */
 export interface HistoryOptions {
@@ -22,15 +22,10 @@ export function parseHistoryOption(value: unknown): { readonly history?: boolean
     throw new TypeError(`history must be a boolean or { entries, bytes, redact }, got ${describeValue(value)}`);
   checkOptions<HistoryOptions>(value, { entries: true, bytes: true, redact: true }, "history");
   const { entries, bytes, redact = false } = value;
-  checkRange("entries", entries, 1, 1_000);
+  if (entries !== undefined) checkInteger("history.entries", entries, 1, 1_000);
   // A peer message reserves 256 KiB for an instance's metadata, of which the alarms can take 192 KiB.
-  checkRange("bytes", bytes, 1_024, 49_152);
+  if (bytes !== undefined) checkInteger("history.bytes", bytes, 1_024, 49_152);
   if (typeof redact !== "boolean" && !(Array.isArray(redact) && redact.every((name) => typeof name === "string")))
     throw new TypeError(`history.redact must be a boolean or an array of field names, got ${describeValue(redact)}`);
   return { history: value };
-}
-
-function checkRange(name: string, value: unknown, min: number, max: number): void {
-  if (value === undefined || (Number.isInteger(value) && Number(value) >= min && Number(value) <= max)) return;
-  throw new TypeError(`history.${name} must be an integer between ${min} and ${max}, got ${describeValue(value)}`);
 }

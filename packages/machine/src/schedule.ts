@@ -1,4 +1,4 @@
-import { checkExactFields, describeValue } from "./fields.ts";
+import { checkExactFields, checkInteger, checkText } from "./fields.ts";
 
 /** When a recurring alarm runs: at a fixed interval, or at the times that match a cron expression. */
 export type Schedule = (
@@ -33,21 +33,11 @@ const startAtMax = 32_503_680_000_000;
 export function parseSchedule(given: Readonly<Record<string, unknown>>, otherFields: readonly string[] = []): Schedule {
   const { everyMs, cron, timeZone, startAt } = given;
   checkExactFields(given, [...otherFields, "everyMs", "cron", "timeZone", "startAt"], "a recurring alarm");
-  const start = startAt === undefined ? {} : { startAt: requireInteger("startAt", startAt, 0, startAtMax) };
+  const start = startAt === undefined ? {} : { startAt: checkInteger("startAt", startAt, 0, startAtMax) };
   if (everyMs === undefined) {
-    const zone = timeZone === undefined ? "UTC" : requireText("timeZone", timeZone);
-    return { cron: requireText("cron", cron), timeZone: zone, ...start };
+    const zone = timeZone === undefined ? "UTC" : checkText("timeZone", timeZone, textLengthMax);
+    return { cron: checkText("cron", cron, textLengthMax), timeZone: zone, ...start };
   }
   if (cron !== undefined || timeZone !== undefined) throw new TypeError("everyMs cannot be used with cron or timeZone");
-  return { everyMs: requireInteger("everyMs", everyMs, everyMsMin, everyMsMax), ...start };
-}
-
-function requireInteger(field: string, value: unknown, min: number, max: number): number {
-  if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return value;
-  throw new TypeError(`${field} must be an integer between ${min} and ${max}, got ${describeValue(value)}`);
-}
-
-function requireText(field: string, value: unknown): string {
-  if (typeof value === "string" && value !== "" && value.length <= textLengthMax) return value;
-  throw new TypeError(`${field} must be a string of 1 to ${textLengthMax} characters, got ${describeValue(value)}`);
+  return { everyMs: checkInteger("everyMs", everyMs, everyMsMin, everyMsMax), ...start };
 }

@@ -1,3 +1,4 @@
+import { fnv1a } from "@quorate/primitives";
 import type { AnyStateNode, AnyTransitionDefinition } from "xstate";
 
 // Pure functions that recognize a state, a transition or a function after its chart was edited.
@@ -104,7 +105,5 @@ export function normalizeSource(code: unknown): string {
 
 /** FNV-1a, as eight hexadecimal digits. */
 export function hash(text: string): string {
-  let value = 0x811c9dc5;
-  for (let index = 0; index < text.length; index++) value = Math.imul(value ^ text.charCodeAt(index), 0x01000193);
-  return (value >>> 0).toString(16).padStart(8, "0");
+  return fnv1a(text).toString(16).padStart(8, "0");
 }
