@@ -22,7 +22,7 @@ describe("DeadlineTimer", () => {
     expect([waits[2]?.cancel(), waits[2]?.cancel(), vi.getTimerCount()]).toEqual([true, false, 1]);
     vi.advanceTimersByTime(80);
     expect(expired).toEqual(["10 at 20", "30 at 40", "70 at 80"]);
-    expect([waits.some((wait) => wait.isPending), vi.getTimerCount()]).toEqual([false, 0]);
+    expect([waits.some((wait) => wait.cancel()), vi.getTimerCount()]).toEqual([false, 0]);
   });
 
   it("lets a callback cancel and add waits", () => {

@@ -6,8 +6,6 @@ const checkMs = 20;
 
 /** A wait that a {@link DeadlineTimer} enforces. */
 export interface Wait {
-  /** Whether it has neither timed out nor been cancelled. */
-  readonly isPending: boolean;
   /** Prevents the timeout. Returns false if the wait had already ended. */
   cancel(): boolean;
 }

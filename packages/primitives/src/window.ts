@@ -53,10 +53,11 @@ export class CongestionWindow {
 
   /**
    * Records work that has succeeded, and returns the time by which it exceeded the allowed delay. `inFlight` includes
-   * this work, and is the larger of the amounts at its start and at its end.
+   * this work, and is the larger of the amounts at its start and at its end. Work in several `parts` may have queued
+   * behind itself.
    */
-  record(size: number, inFlight: number, tookMs: number): number {
-    this.#learn(size, inFlight, tookMs);
+  record(size: number, inFlight: number, tookMs: number, parts = 1): number {
+    this.#learn(size, inFlight - size / parts, tookMs);
     const allowedMs = Math.max(this.#limits.delayMsMax, this.#baselineMs / 4);
     const queuedMs = Math.max(0, tookMs - this.#baselineMs);
     // Behind a queue, the duration is proportional to the size, so a larger step would overshoot and oscillate.
@@ -78,7 +79,7 @@ export class CongestionWindow {
     this.#size = this.#limits.sizeFirst ?? this.#limits.sizeMin;
   }
 
-  #learn(size: number, inFlight: number, tookMs: number): void {
+  #learn(size: number, ahead: number, tookMs: number): void {
     if (this.#limits.isBackground === true) {
       this.#baselineMs = Math.min(this.#baselineMs, tookMs);
       return;
@@ -86,10 +87,10 @@ export class CongestionWindow {
     this.#meanSize = Math.min(this.#size, this.#meanSize + size);
     const weight = size < this.#meanSize ? size / this.#meanSize : 1;
     this.#meanMs += (tookMs - this.#meanMs) * weight;
-    this.#meanAhead += (inFlight - size - this.#meanAhead) * weight;
+    this.#meanAhead += (ahead - this.#meanAhead) * weight;
     // No smaller window could have made this work faster, so it shows whether the work itself has become slower. The
     // mean must not be that of a larger window's queue.
-    const isUnqueued = inFlight - size < this.#limits.sizeMin && this.#meanAhead < 2 * this.#limits.sizeMin;
+    const isUnqueued = ahead < this.#limits.sizeMin && this.#meanAhead < 2 * this.#limits.sizeMin;
     if (isUnqueued || this.#meanMs < this.#baselineMs) this.#baselineMs = this.#meanMs;
   }
 

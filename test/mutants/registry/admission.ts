@@ -16,6 +16,52 @@ export const admission: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/admission.test.ts", "as many requests as its memory holds"),
   },
   {
+    name: "page-ignores-memory",
+    rule: "R89",
+    breaks: "any number of requests may join the permit of a page",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/lane.ts",
+        from: " || !this.#fits({ bytes, shared: undefined })",
+        to: "",
+      },
+    ],
+    killer: byTest("packages/services/src/api/call-page.test.ts", "ends where the lane's memory does"),
+  },
+  {
+    name: "page-takes-large-request",
+    rule: "R89",
+    breaks: "a large request joins a page of small ones",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "entries > 0 || !startsAtOnce(cost, storedBytes, this.#large.keys)",
+        to: "false",
+      },
+    ],
+    killer: byTest("packages/services/src/api/call-page.test.ts", "takes no call with"),
+  },
+  {
+    name: "slow-call-keeps-page",
+    rule: "R89",
+    breaks: "the slowest call of a page keeps the memory of all",
+    rewrites: [
+      {
+        file: "packages/services/src/api/call-page.ts",
+        from: 'this.permit?.releasePart(finished.requests, finished.bytes, "finished");',
+        to: "",
+      },
+    ],
+    killer: byTest("packages/services/src/api/call-page.test.ts", "returns the memory of each call"),
+  },
+  {
+    name: "page-never-queues",
+    rule: "R89",
+    breaks: "the time that the calls of a page wait for each other counts as their normal duration",
+    rewrites: [{ file: "packages/primitives/src/window.ts", from: "size / parts", to: "size" }],
+    killer: byTest("packages/services/src/api/call-page.test.ts", "stays short behind a narrow link"),
+  },
+  {
     name: "queue-unlimited",
     rule: "R89",
     breaks: "any number of requests may wait",

@@ -1,4 +1,4 @@
-import { type Wait, withoutRetryAdvice } from "@quorate/primitives";
+import { withoutRetryAdvice } from "@quorate/primitives";
 import { etcdKeysKey } from "@quorate/protos/codecs";
 import { type Cost, costOfInput } from "../store/admission/cost.ts";
 import type { LaneName } from "../store/admission/gate.ts";
@@ -14,6 +14,7 @@ import { rejectStalledDisk } from "../cluster/health/readiness.ts";
 import { transferMsMax } from "../cluster/standby/unary.ts";
 import { isOutdated, retryAfterReload } from "../actors/deployment/retry-after-reload.ts";
 import { type AccessRule, type Call, type Operation, allowsSafeRetry, toClientError } from "./operation.ts";
+import { CallPage } from "./call-page.ts";
 import { proxyToVoter } from "./proxied.ts";
 
 /** The duration of a request that fails with one of these says nothing about the load. */
@@ -38,12 +39,19 @@ interface Running {
   readonly cost: Cost;
   /** Whether an idempotency key or a revision can make a retry safe. */
   readonly hasSafeRetry: boolean;
-  /** Pending until the call is answered. The replica enforces deadlines itself; this catches a handler that hangs. */
-  wait?: Wait;
-  permit?: Permit | undefined;
+  readonly page: Page;
+  /** Its position in the page. */
+  readonly at: number;
+  /** Its share of the page's permit. */
+  bytes: number;
   /** Ends the hold that its wait has put on its sender. */
-  resume?: (() => void) | undefined;
+  resume: (() => void) | undefined;
 }
+
+export type Page = CallPage<Running>;
+
+/** How much later than that of its page a call's deadline may be. It is taken from the grace after the deadline. */
+const deadlineSpreadMs = graceMs / 10;
 
 /** A call that receives its result through methods, which saves a promise per request. Exactly one of them is called, once. */
 export interface PendingCall<Output> extends Call {
@@ -89,32 +97,30 @@ export class Pipeline {
     return withCaller(this.#services, access.callerWith({ ...source.credentials(), allowsEtcdKeys }));
   }
 
-  /** Runs an operation. The call is answered asynchronously, and at the latest shortly after its deadline. */
+  /**
+   * Runs an operation. The call is answered asynchronously, and at the latest shortly after its deadline. Returns its
+   * page, which the next call may join as `open` if it has arrived with this one and starts in the same tick.
+   */
   start<Input, Output>(
     context: RequestContext,
     operation: Operation<Input, Output>,
     input: Input,
     call: PendingCall<Output>,
-  ): void {
-    const { inFlight, deadlines, gate, clock } = this.#services;
+    open?: Page,
+  ): Page {
     const cost = (operation.cost ?? costOfInput)(input);
     const hasSafeRetry = cost.isWrite && allowsSafeRetry(operation, input);
-    const running: Running = { call, cost, hasSafeRetry };
-    inFlight.begin();
-    const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);
-    running.wait = deadlines.add(overdueAt, this.#onOverdue, running);
-    const decide = (refusal?: ServiceError): void => {
-      endHold(running);
-      if (refusal === undefined) this.#run(context, operation, input, running);
-      else this.#refuse(running, refusal);
-    };
-    if (operation.blocks) return decide();
-    const permit = new Permit(call.startBy ?? (clock.now() + call.deadline) / 2, decide, cost);
-    const { lane = "keys" } = operation;
-    const name = typeof lane === "string" ? lane : lane(permit.cost);
-    running.permit = permit;
-    if (call.holdBack !== undefined) permit.onLongQueue = () => void (running.resume ??= call.holdBack?.(name));
-    gate.enter(permit, name);
+    const { lane = "keys", blocks } = operation;
+    const name = blocks ? undefined : typeof lane === "string" ? lane : lane(cost);
+    const bytes = open && name && this.#takeShare(open, name, cost, call.deadline);
+    const page = (bytes === undefined ? undefined : open) ?? new CallPage(call.deadline);
+    const at = page === open ? page.calls.length : 0;
+    const running: Running = { call, cost, hasSafeRetry, page, at, bytes: bytes ?? 0, resume: undefined };
+    page.calls[at] = running;
+    this.#services.inFlight.begin();
+    if (page === open) this.#run(context, operation, input, running);
+    else this.#admit(context, operation, input, running, name);
+    return page;
   }
 
   /** Like {@link start}, with a promise. It rejects only with a ServiceError. */
@@ -124,19 +130,56 @@ export class Pipeline {
     input: Input,
     call: Call,
   ): Promise<Output> {
-    return new Promise((resolve, reject) => this.start(context, operation, input, { ...call, resolve, reject }));
+    return new Promise((resolve, reject) => void this.start(context, operation, input, { ...call, resolve, reject }));
   }
 
   /** Fails the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
   abandon(matches: (call: Call) => boolean): void {
-    for (const running of this.#services.deadlines.subjectsOf(this.#onOverdue))
-      if (matches(running.call)) this.#fail(running, deadlineExceededError());
+    for (const running of this.#services.deadlines.subjectsOf(this.#onOverdue).flatMap(({ calls }) => calls))
+      if (running !== undefined && matches(running.call)) this.#fail(running, deadlineExceededError());
+  }
+
+  /** Returns a call's share of a page's permit, or undefined if it must begin a page. */
+  #takeShare(
+    { isRunning, permit, deadline }: Page,
+    lane: LaneName,
+    cost: Cost,
+    ownDeadline: number,
+  ): number | undefined {
+    const isInTime = ownDeadline >= deadline && ownDeadline <= deadline + deadlineSpreadMs;
+    return isRunning && isInTime && permit !== undefined ? this.#services.gate.extend(permit, lane, cost) : undefined;
+  }
+
+  /** Obtains the timeout and the permit of the page that a call begins. Without a lane, it needs no permit. */
+  #admit<Input, Output>(
+    context: RequestContext,
+    operation: Operation<Input, Output>,
+    input: Input,
+    running: Running,
+    lane: LaneName | undefined,
+  ): void {
+    const { deadlines, gate, clock } = this.#services;
+    const { call, cost, page } = running;
+    // The replica enforces deadlines itself; this catches a handler that hangs.
+    const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);
+    page.wait = deadlines.add(overdueAt, this.#onOverdue, page);
+    if (lane === undefined) return this.#run(context, operation, input, running);
+    const decide = (refusal?: ServiceError): void => {
+      endHold(running);
+      running.bytes = permit.bytes;
+      page.isRunning = refusal === undefined;
+      if (refusal === undefined) this.#run(context, operation, input, running);
+      else this.#refuse(running, refusal);
+    };
+    const permit = (page.permit = new Permit(call.startBy ?? (clock.now() + call.deadline) / 2, decide, cost));
+    if (call.holdBack !== undefined) permit.onLongQueue = () => void (running.resume ??= call.holdBack?.(lane));
+    gate.enter(permit, lane);
   }
 
   /** Lets go of the input at once, because a session can have thousands of requests refused before the first is answered. */
   #refuse(running: Running, refusal: ServiceError): void {
-    running.permit?.release();
-    running.permit = undefined;
+    running.page.permit?.release();
+    running.page.permit = undefined;
     void Promise.resolve().then(() => this.#fail(running, refusal));
   }
 
@@ -148,7 +191,7 @@ export class Pipeline {
   ): void {
     const { call } = running;
     const resolve = (output: Output): void => {
-      if (running.wait?.cancel() !== true) return;
+      if (!isPending(running)) return;
       this.#finish(running);
       call.resolve(output as never);
     };
@@ -222,18 +265,15 @@ export class Pipeline {
     }
   }
 
-  #fail(running: Running, thrown: unknown): void {
-    if (running.wait?.cancel() === true) this.#reject(running, thrown);
-  }
-
-  readonly #onOverdue = (running: Running): void => {
+  readonly #onOverdue = (page: Page): void => {
     const { clock, deadlines, relay } = this.#services;
-    if (relay.voters.isTransferring && clock.now() < running.call.deadline + transferMsMax)
-      running.wait = deadlines.add(clock.now() + graceMs, this.#onOverdue, running);
-    else this.#reject(running, deadlineExceededError());
+    if (relay.voters.isTransferring && clock.now() < page.deadline + transferMsMax)
+      page.wait = deadlines.add(clock.now() + graceMs, this.#onOverdue, page);
+    else for (const running of page.calls) if (running !== undefined) this.#fail(running, deadlineExceededError());
   };
 
-  #reject(running: Running, thrown: unknown): void {
+  #fail(running: Running, thrown: unknown): void {
+    if (!isPending(running)) return;
     const error = toClientError(this.#services, running.call.name, thrown);
     this.#finish(running, error);
     const { reason, message, metadata, outcome } = error;
@@ -242,12 +282,17 @@ export class Pipeline {
   }
 
   #finish(running: Running, error?: ServiceError): void {
-    const { call, permit } = running;
+    const { call, page, at, bytes } = running;
+    const { clock, inFlight } = this.#services;
     endHold(running);
-    const hasTimedOut = error !== undefined && call.deadline <= this.#services.clock.now();
-    permit?.release(hasTimedOut ? "timed-out" : earlyReasons.has(error?.reason) ? undefined : "finished");
-    this.#services.inFlight.end();
+    const hasTimedOut = error !== undefined && call.deadline <= clock.now();
+    page.end(at, bytes, hasTimedOut ? "timed-out" : earlyReasons.has(error?.reason) ? undefined : "finished", clock);
+    inFlight.end();
   }
+}
+
+function isPending({ page, at }: Running): boolean {
+  return page.calls[at] !== undefined;
 }
 
 function endHold(running: Running): void {
@@ -256,8 +301,8 @@ function endHold(running: Running): void {
 }
 
 /** Throws if the call was cancelled or timed out while it waited, so that it does not start. */
-function throwIfAbandoned({ call, wait }: Running): void {
-  if (call.isClosed() || wait?.isPending !== true) throw deadlineExceededError();
+function throwIfAbandoned(running: Running): void {
+  if (running.call.isClosed() || !isPending(running)) throw deadlineExceededError();
 }
 
 /**

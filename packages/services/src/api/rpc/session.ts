@@ -14,7 +14,7 @@ import type { RequestContext } from "../../assembly/services.ts";
 import { ServiceError, toSessionFailure } from "../../store/base/error.ts";
 import { type Stream, fixedLaneOf, malformedError, toWireError } from "../operation.ts";
 import { operationFor } from "../operations/session.ts";
-import { type PendingCall, type Pipeline, invalidRequestOperation } from "../pipeline.ts";
+import { type Page, type PendingCall, type Pipeline, invalidRequestOperation } from "../pipeline.ts";
 import { SessionResponses } from "./session-responses.ts";
 
 /** How many operations of one session run concurrently. The others wait in its backlog. */
@@ -25,6 +25,8 @@ const unreadBytesMax = 4 * 1024 * 1024;
 
 /** The heap of a message in the backlog or of a parked request, apart from its bytes. */
 const messageBytes = 1024;
+
+const unsupportedMessage = "the request has no operation that this node supports";
 
 /** One request of a session. It omits the operation, so that a stale reference to the call does not retain a value. */
 class SessionCall implements PendingCall<SessionAnswer> {
@@ -84,6 +86,8 @@ export class Session {
   readonly #ending = Promise.withResolvers<void>();
   readonly #stopAnnouncing: () => void;
   #running = 0;
+  /** The page that the next request of this message may join, until the queue has been processed. */
+  #open: { readonly message: Message; readonly page: Page } | undefined;
   /** The requests that wait in a long queue, by lane. No later request of that lane starts before them. */
   readonly #holds = { control: 0, keys: 0, machines: 0 };
   /** The requests for state machines that are held back. Others pass them, because machine code can be slow (R30). */
@@ -172,6 +176,7 @@ export class Session {
     // A parked request is decoded, so it takes memory beyond its message.
     const mayTake = (): boolean => !this.#isFull() && (this.#parked.length === 0 || this.context.gate.isReceiving);
     while (mayTake() && this.#requests.take(this.#startOrPark));
+    this.#open = undefined;
     if (this.#responses.unreadBytes >= unreadBytesMax) return this.#stream.pause();
     if (this.#input === "open") this.#stream.resume();
     else if (this.#running === 0) this.#end(this.#input === "ended" ? undefined : malformedError(this.#input));
@@ -208,12 +213,13 @@ export class Session {
     const call = new SessionCall(this, request, message, timeoutOf(this.context.requestTimeoutMs, clientMs));
     message.uses++;
     this.#running++;
-    if (operation !== undefined) return this.#pipeline.start(this.context, operationFor(operation), operation, call);
-    const error =
-      malformed === undefined
-        ? new ServiceError("INVALID_ARGUMENT", "the request has no operation that this node supports")
-        : malformedError(malformed);
-    this.#pipeline.start(this.context, invalidRequestOperation, error, call);
+    if (operation === undefined) {
+      const error = malformed ?? new ServiceError("INVALID_ARGUMENT", unsupportedMessage);
+      return void this.#pipeline.start(this.context, invalidRequestOperation, malformedError(error), call);
+    }
+    const open = this.#open?.message === message ? this.#open.page : undefined;
+    const page = this.#pipeline.start(this.context, operationFor(operation), operation, call, open);
+    if (page !== open) this.#open = { message, page };
   };
 
   #discardBacklog(): void {

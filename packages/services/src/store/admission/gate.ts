@@ -168,7 +168,21 @@ export class Gate {
     const valueBytes = cost.valueBytes > smallBytes ? 0 : cost.valueBytes;
     const storedBytes = Math.min(smallBytes, this.sizes.estimate(cost.registers, 0));
     permit.waitingBytes = overhead + valueBytes;
-    lane.enter(permit, overhead + Math.max(copiesPerWrite(3) * valueBytes, copiesPerRead * storedBytes));
+    lane.enter(permit, overhead + copiesOf(valueBytes, storedBytes));
+  }
+
+  /**
+   * Adds a request to a permit that has just been admitted, if it is small and need not wait. Returns its share of the
+   * permit, or undefined if it needs a permit of its own.
+   */
+  extend(permit: Permit, name: LaneName, cost: Cost): number | undefined {
+    if (name !== "keys" || permit.extra !== undefined || this.#measuring.size > 0) return undefined;
+    const { registers, valueBytes, entries } = cost;
+    const { largest } = this.sizes;
+    const storedBytes = this.sizes.estimate(registers, registers.length * largest <= smallBytes ? 0 : largest);
+    if (entries > 0 || !startsAtOnce(cost, storedBytes, this.#large.keys)) return undefined;
+    const bytes = overheadOf(cost) + copiesOf(valueBytes, storedBytes);
+    return this.#lanes.keys.extend(permit, bytes) ? bytes : undefined;
   }
 
   /**
@@ -256,12 +270,9 @@ export class Gate {
     if (cost.registers.length > 1 && cost.valueBytes > this.txnValuesBytes)
       return permit.decide(this.#tooLargeError("the values in a transaction", this.txnValuesBytes, cost.valueBytes));
     const readBytes = storedBytes + (cost.entries === 0 ? 0 : pageBytesOf(cost, this.sizes.largest));
-    const written = writtenRegisterOf(cost);
-    const isSmall = Math.max(cost.valueBytes, readBytes) <= smallBytes;
-    // Writes of one register start in the order of their arrival.
-    if (isSmall && (written === undefined || !large.hasWaiterOn(written))) return permit.decide();
+    if (startsAtOnce(cost, readBytes, large)) return permit.decide();
     permit.lane?.leave(permit);
-    const copies = this.#copiesPerWrite;
+    const [written, copies] = [writtenRegisterOf(cost), this.#copiesPerWrite];
     const extraBytes = Math.max(0, readBytes - cost.valueBytes);
     permit.shared = written === undefined ? undefined : { register: written, bytes: copies * extraBytes };
     const ownBytes = copies * cost.valueBytes + (written === undefined ? copiesPerRead * extraBytes : 0);
@@ -274,6 +285,17 @@ export class Gate {
     const advice = "use fewer keys per request, or give the nodes more memory";
     return new ServiceError("VALUE_TOO_LARGE", `${problem}; ${advice}`, { limit, actual });
   }
+}
+
+/** The memory for the values of a small request. */
+function copiesOf(valueBytes: number, storedBytes: number): number {
+  return Math.max(copiesPerWrite(3) * valueBytes, copiesPerRead * storedBytes);
+}
+
+/** Whether a request need not pass the lane for large ones. Writes of one register start in the order of their arrival. */
+function startsAtOnce(cost: Cost, readBytes: number, large: Lane): boolean {
+  const written = writtenRegisterOf(cost);
+  return Math.max(cost.valueBytes, readBytes) <= smallBytes && (written === undefined || !large.hasWaiterOn(written));
 }
 
 function writtenRegisterOf({ isWrite, registers }: Cost): string | undefined {

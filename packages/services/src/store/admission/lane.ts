@@ -10,7 +10,10 @@ const lingerMs = 1_000;
 /** The time after which a client should repeat a refused request. A shedding lane's queue turns over sooner. */
 export const retryAfterMs = 250;
 
-/** The claim of one request, or of one background task, on the memory of a lane. */
+/** How work that has run has ended. */
+export type Ending = "finished" | "timed-out";
+
+/** The claim of some requests, or of one background task, on the memory of a lane. */
 export class Permit {
   /** The end of its wait. A request that starts later would add load, and then time out with an unknown outcome. */
   readonly startBy: number;
@@ -23,6 +26,8 @@ export class Permit {
   /** Memory in another lane that is released with this permit. */
   extra: Permit | undefined;
   bytes = 0;
+  /** The number of requests that `bytes` covers. */
+  requests = 1;
   /** Its memory while it waits. */
   waitingBytes: number = requestBytes;
   /** The register that it writes, and the memory that the concurrent writes of that register share, as they share rounds. */
@@ -41,10 +46,18 @@ export class Permit {
   }
 
   /** Ends the wait, or returns the memory. Work that has run says how it ended. Further calls do nothing. */
-  release(ending?: "finished" | "timed-out"): void {
+  release(ending?: Ending): void {
     this.isReleased = true;
     this.lane?.leave(this, ending);
     this.extra?.release();
+  }
+
+  /** Like {@link release}, for some of the requests that share a running permit. */
+  releasePart(requests: number, bytes: number, ending: Ending | undefined): void {
+    const { lane, sinceMs, load } = this;
+    this.requests -= requests;
+    this.bytes -= bytes;
+    lane?.leave(Object.assign(new Permit(this.startBy, this.decide), { requests, bytes, sinceMs, load }), ending);
   }
 }
 
@@ -182,6 +195,17 @@ export class Lane {
     if (2 * this.#waiting.bytes >= this.#waitingBytesMax && !this.#isShedding) permit.onLongQueue?.();
   }
 
+  /** Adds a request to a running permit, and returns true, if the lane would admit it at once and sheds no load. */
+  extend(permit: Permit, bytes: number): boolean {
+    const isIdle = this.#waiting.count === 0 && permit.sinceMs >= this.#shedsUntilMs;
+    if (permit.lane !== this || !isIdle || !this.#fits({ bytes, shared: undefined })) return false;
+    permit.requests++;
+    permit.bytes += bytes;
+    this.#bytes += bytes;
+    permit.load = this.#load += bytes;
+    return true;
+  }
+
   /** Takes memory without waiting, for bytes that have priority or are in memory already. */
   take(permit: Permit, bytes: number): void {
     permit.lane = this;
@@ -189,7 +213,7 @@ export class Lane {
     permit.sinceMs = this.#node.clock.now();
     if (this.#load === 0 && permit.sinceMs - Math.max(this.#finishedAtMs, this.#shedsUntilMs) > quietMs)
       this.#window?.restart();
-    const takenBytes = bytes + this.#countRunning(permit, 1);
+    const takenBytes = bytes + (permit.shared ? this.#countRunning(permit.shared, 1) : 0);
     this.#bytes += takenBytes;
     this.#load += takenBytes;
     permit.load = this.#load;
@@ -235,16 +259,16 @@ export class Lane {
     return this.#refusal;
   }
 
-  leave(permit: Permit, ending?: "finished" | "timed-out"): void {
+  leave(permit: Permit, ending?: Ending): void {
     permit.lane = undefined;
     this.wake();
     if (permit.wait !== undefined) return this.#endWait(permit);
     this.#finishedAtMs = this.#node.clock.now();
     const [size, load] = [permit.bytes + (permit.shared?.bytes ?? 0), Math.max(permit.load, this.#load)];
     const tookMs = this.#finishedAtMs - permit.sinceMs;
-    if (ending === "finished" && this.#window?.record(size, load, tookMs))
+    if (ending === "finished" && this.#window?.record(size, load, tookMs, permit.requests))
       Object.assign(this.#congestion, { atMs: this.#finishedAtMs, tookMs });
-    const freedBytes = permit.bytes + this.#countRunning(permit, -1);
+    const freedBytes = permit.bytes + (permit.shared ? this.#countRunning(permit.shared, -1) : 0);
     this.#load -= freedBytes;
     if (ending !== "timed-out") return void (this.#bytes -= freedBytes);
     // Without a quorum everything times out, and callers should learn that, rather than be refused.
@@ -268,7 +292,8 @@ export class Lane {
   }
 
   get #isShedding(): boolean {
-    return this.#node.clock.now() < this.#shedsUntilMs;
+    // Every request asks, and the first comparison nearly always saves reading the clock.
+    return this.#finishedAtMs < this.#shedsUntilMs && this.#node.clock.now() < this.#shedsUntilMs;
   }
 
   get #windowSize(): number {
@@ -312,7 +337,7 @@ export class Lane {
   }
 
   /** Work that is larger than the memory runs alone. */
-  #fits({ bytes, shared }: Permit): boolean {
+  #fits({ bytes, shared }: Pick<Permit, "bytes" | "shared">): boolean {
     const { bytesMax, isBlocked } = this.#options;
     if (isBlocked?.() === true) return false;
     const use = shared && this.#registers.get(shared.register);
@@ -356,8 +381,7 @@ export class Lane {
   }
 
   /** Returns the shared memory that the first write of a register takes, or that its last one frees. */
-  #countRunning({ shared }: Permit, sign: 1 | -1): number {
-    if (shared === undefined) return 0;
+  #countRunning(shared: NonNullable<Permit["shared"]>, sign: 1 | -1): number {
     const use = this.#countOn(shared.register, "running", sign);
     if (sign === 1 && use.running === 1) return (use.bytes = shared.bytes);
     return use.running === 0 ? use.bytes : 0;
