@@ -57,8 +57,8 @@ export const ballots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/pending-batch.ts",
-        from: "    if (ballot.epoch !== epoch) {",
-        to: "    if (ballot.epoch > epoch) {",
+        from: "if (ballot.epoch === epoch) return",
+        to: "if (ballot.epoch <= epoch) return",
       },
       {
         file: "packages/replica/src/proposer/round.ts",

@@ -29,8 +29,8 @@ export const configurations: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/acceptor/pending-batch.ts",
-        from: "    if (ballot.epoch !== epoch) {",
-        to: "    if (ballot.epoch > epoch) {",
+        from: "if (ballot.epoch === epoch) return",
+        to: "if (ballot.epoch <= epoch) return",
       },
     ],
     killer: bySimulator(),

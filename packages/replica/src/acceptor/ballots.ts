@@ -51,6 +51,7 @@ export class Ballots {
    */
   observeBallot(ballot: Ballot): boolean {
     const highest = this.#source.counter;
+    if (ballot.counter <= highest) return true;
     if (isAbsurdCounter(highest, ballot.counter)) {
       this.#observe({ kind: "absurd-counter", counter: ballot.counter, highest });
       return false;

@@ -110,10 +110,8 @@ export class PendingBatch {
   }
 
   #find(key: string): Register | undefined {
-    const written = this.#written.get(key);
-    if (written !== undefined || this.#written.has(key)) return written;
-    const loaded = this.#loaded.get(key);
-    if (loaded !== undefined || this.#loaded.has(key)) return loaded;
+    if (this.#written.has(key)) return this.#written.get(key);
+    if (this.#loaded.size > 0 && this.#loaded.has(key)) return this.#loaded.get(key);
     const cached = this.#cache.get(key);
     // Treating a register that was not loaded as absent would lose its promises.
     assert(cached !== undefined || this.#cache.has(key), "a register must be loaded before the batch that uses it");
@@ -247,16 +245,10 @@ export function rejectInvalidSuccessor(
 }
 
 /** Rejects a ballot that is not from the current epoch (R1) or has an implausible counter (R20). */
-export function checkBallots(reporters: Reporters, epoch: number, ballots: readonly Ballot[]): Rejection | undefined {
-  for (const ballot of ballots) {
-    if (ballot.epoch !== epoch) {
-      const detail = `the ballot's epoch ${ballot.epoch} does not match the message's epoch ${epoch}`;
-      return { kind: "refused", why: "wrong-epoch", detail };
-    }
-    const rejection = checkBallotCounter(reporters, ballot);
-    if (rejection !== undefined) return rejection;
-  }
-  return undefined;
+export function checkBallot(reporters: Reporters, epoch: number, ballot: Ballot): Rejection | undefined {
+  if (ballot.epoch === epoch) return checkBallotCounter(reporters, ballot);
+  const detail = `the ballot's epoch ${ballot.epoch} does not match the message's epoch ${epoch}`;
+  return { kind: "refused", why: "wrong-epoch", detail };
 }
 
 /** Rejects a ballot with an implausibly high counter. Otherwise raises the local counter to the ballot's (R20). */

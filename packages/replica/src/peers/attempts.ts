@@ -32,8 +32,7 @@ export class AttemptTable {
   }
 
   find(attempt: number): Attempts | undefined {
-    let [low, high] = [0, this.#ranges.length];
-    while (low < high) {
+    for (let low = 0, high = this.#ranges.length; low < high;) {
       const middle = (low + high) >>> 1;
       const range = this.#ranges[middle] as Attempts;
       if (attempt < range.first) high = middle;

@@ -27,9 +27,9 @@ export interface KeyLoopOptions extends Dependencies, Omit<RoundOptions, "onEnd"
 export class KeyLoop {
   readonly #options: KeyLoopOptions;
   readonly #roundOptions: RoundOptions;
-  #ready: ActiveKey[] = [];
+  readonly #ready: ActiveKey[] = [];
   /** The keys that need a local round because forwarding failed. */
-  #returned: ActiveKey[] = [];
+  readonly #returned: ActiveKey[] = [];
 
   constructor(options: KeyLoopOptions) {
     this.#options = options;
@@ -55,8 +55,8 @@ export class KeyLoop {
   }
 
   readonly #step = (): void => {
-    const [ready, returned] = [this.#ready, this.#returned];
-    [this.#ready, this.#returned] = [[], []];
+    const ready = this.#ready.splice(0);
+    const returned = this.#returned.splice(0);
     const page: ActiveKey[] = [];
     for (const queue of returned) if (this.#needsRound(queue, false)) page.push(queue);
     for (const queue of ready) if (this.#needsRound(queue, true)) page.push(queue);

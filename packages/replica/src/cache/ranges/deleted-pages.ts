@@ -37,7 +37,7 @@ export class DeletedPages {
 
   /** Must be called for every durable write. */
   written(key: string): void {
-    for (const written of this.#reads) written.push(key);
+    if (this.#reads.size > 0) for (const written of this.#reads) written.push(key);
     this.#invalidate(key);
   }
 
