@@ -29,8 +29,16 @@ export interface Finding {
 
 const script = join(import.meta.dirname, "checks-process.ts");
 
-/** The young generation is enlarged, because simulations allocate many short-lived objects. */
-const nodeFlags = ["--conditions=@quorate/source", "--min-semi-space-size=32"];
+const nodeFlags = [
+  "--conditions=@quorate/source",
+  // Simulations allocate many short-lived objects.
+  "--min-semi-space-size=32",
+  "--initial-old-space-size=256",
+  "--no-allocation-site-pretenuring",
+  // Other processes use the remaining cores, so V8's helper threads are not free.
+  "--single-threaded-gc",
+  "--invocation-count-for-turbofan=40000",
+];
 
 /** Only detects a hang. */
 export const processTimeoutMs: number = 10 * 60_000;

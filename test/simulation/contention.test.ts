@@ -1,24 +1,8 @@
 // @isolated: replaces globals
 import type { Client } from "@quorate/client";
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
+import { get, put, repeat, rewriteKeys, snapshot, transfer } from "./contention-work.ts";
 import { type Work, measureLatencies } from "./healthy-cluster.ts";
-
-const keysOf = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `k${index}`);
-
-/** A transaction function that rewrites `size` of `count` keys, and computes for `thinkMs`. */
-function rewriteKeys(size: number, count: number, thinkMs = 0, timeoutMs = 10_000): Work {
-  return (client, stream, sleep) => {
-    const keys = stream.shuffled(keysOf(count)).slice(0, size);
-    return client.transaction(
-      async (transaction) => {
-        await Promise.all(keys.map((key) => transaction.get(key)));
-        if (thinkMs > 0) await sleep(thinkMs);
-        await Promise.all(keys.map((key) => transaction.put(key, "v")));
-      },
-      { timeoutMs },
-    );
-  };
-}
 
 it("a slow transaction on all keys commits while fast transactions keep writing them", async () => {
   const [slow = []] = await measureLatencies([rewriteKeys(4, 4, 40), ...Array<Work>(6).fill(rewriteKeys(2, 4))], 2_000);
@@ -88,45 +72,6 @@ it("a slow transaction whose deadline passes before its turn reports its conflic
     outcome: "not-applied",
     message: expect.stringMatching(/\d attempts conflicted with concurrent writes/),
     metadata: { cause: "contention" },
-  });
-});
-
-it.each([
-  { roundTripMs: 80, waitMsMax: 5_000 },
-  { roundTripMs: 300, waitMsMax: 30_000 },
-])(
-  "every transfer of 12 callers among 10 accounts commits with round trips of $roundTripMs ms",
-  async ({ roundTripMs, waitMsMax }) => {
-    for (let seed = 1; seed <= 10; seed++) {
-      const latencies = await measureLatencies(Array<Work>(12).fill(rewriteKeys(2, 10, 0, 30_000)), 25_000, {
-        seed,
-        roundTripMs,
-      });
-      expect(latencies.every((each) => each.length > 0)).toBe(true);
-      expect(Math.max(...latencies.flat())).toBeLessThan(waitMsMax);
-    }
-  },
-);
-
-const options = { timeoutMs: 30_000 };
-const transfer = rewriteKeys(2, 10, 0, options.timeoutMs);
-const get: Work = (client, stream) => client.get(stream.pick(keysOf(10)), options);
-const put: Work = (client, stream) => client.put(stream.pick(keysOf(10)), "v", options);
-const snapshot: Work = (client) => client.snapshot(keysOf(10), options);
-const repeat = (count: number, work: Work) => Array<Work>(count).fill(work);
-
-describe.each([80, 300])("12 callers on 10 keys with round trips of %i ms", (roundTripMs) => {
-  it.each([
-    ["transfers", repeat(12, transfer)],
-    ["transfers, gets and puts", [...repeat(6, transfer), ...repeat(3, get), ...repeat(3, put)]],
-    ["transfers and snapshots", [...repeat(9, transfer), ...repeat(3, snapshot)]],
-  ])("%s end within 40 round trips", async (_, callers) => {
-    for (let seed = 1; seed <= 10; seed++) {
-      const latencies = await measureLatencies(callers, 40 * roundTripMs, { seed, roundTripMs, isSlowFromStart: true });
-      expect(latencies.every((each) => each.length > 0)).toBe(true);
-      const roundTrips = Math.max(...latencies.flat()) / roundTripMs;
-      expect(roundTrips, `seed ${seed}`).toBeLessThan(40);
-    }
   });
 });
 

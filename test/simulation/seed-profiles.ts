@@ -52,7 +52,7 @@ function isPlainCluster(seed: number): boolean {
 const by = "client-simulation";
 
 export const profiles = {
-  replicas: { by: "simulator", inGate: 200 },
+  replicas: { by: "simulator", inGate: 60 },
   witness: replicasWith(({ witness }) => witness),
   "identity-catch-up": replicasWith(({ catchUp, changes }) => catchUp === "identity" && changes > 0),
   transfers: { ...replicasWith(({ transfer }) => transfer !== "none"), inGate: 15 },
@@ -70,7 +70,7 @@ export const profiles = {
   raise: replicasWith(({ upgrades, firstLevel }) => upgrades > 0 && firstLevel < 7),
   "second-cluster": { ...replicasWith(({ secondCluster }) => secondCluster), inGate: 10 },
   "conditional-accepts": { by: "simulator", from: 84_000_000, includes: (seed) => seed % 2 === 1, inGate: quickSeeds },
-  clients: { by, inGate: quickSeeds },
+  clients: { by, inGate: 15 },
   "large-leases": { by, includes: hasLargeLease, inGate: 2 },
   "large-transactions": { by, includes: (seed) => generatePlan(seed).sizes?.keysPerTransaction === 128, inGate: 2 },
   deployments: { by, includes: (seed) => generatePlan(seed).deployment !== undefined, inGate: 3 },

@@ -35,18 +35,27 @@ const slowModelFiles = [
   "test/simulation/{calls,progress}.test.ts",
 ];
 
+/** In-memory tests that try many seeds or a large load, and take too long for the gate. None kills a mutant. */
+const slowSeedFiles = [
+  "packages/replica/src/{soak,list-snapshots/throughput,forwarding/preferred-proposer}.test.ts",
+  "packages/services/src/{store/locks/lock-faults,cluster/autopilot/scaling}.test.ts",
+  "packages/membership/src/coordinator/coordinator.random.test.ts",
+  "packages/simulator/src/explorer/{lists,multi-key}/system.test.ts",
+  "packages/xstate/src/differential*.test.ts",
+  "test/effects/xstate-lifecycle.test.ts",
+  "test/simulation/{contention-seeds,etcd-transfers,simulation}.test.ts",
+];
+
 /** In-memory tests that take too long for `npm test`. */
 const slowScenarioFiles = [
-  "packages/services/src/store/{leases/faults,locks/lock-faults,idempotency/retention}.test.ts",
+  "packages/services/src/store/{leases/faults,idempotency/retention}.test.ts",
   "packages/services/src/store/txn/{router,slow-coordinator}.test.ts",
-  "packages/services/src/{actors/alarms/faults,actors/messages/load,cluster/autopilot/scaling}.test.ts",
-  "packages/replica/src/{soak,transfers*,list-snapshots/throughput,list-snapshots/distant,forwarding/preferred-proposer,watch/atomic-transactions,proposer/faults}.test.ts",
+  "packages/services/src/{actors/alarms/faults,actors/messages/load}.test.ts",
+  "packages/replica/src/{transfers*,list-snapshots/distant,watch/atomic-transactions,proposer/faults}.test.ts",
   "packages/replica/src/membership/{long-absence,newcomer-lost,slow-return}.test.ts",
-  "packages/membership/src/coordinator/coordinator.random.test.ts",
-  "packages/xstate/src/differential*.test.ts",
   "apps/node/src/backup/format/format.test.ts",
   "test/conformance/delay.test.ts",
-  "test/simulation/{contention,costs,etcd-transfers,operator,simulation}.test.ts",
+  "test/simulation/{contention,costs,operator}.test.ts",
 ];
 
 const smokeFiles = [
@@ -64,11 +73,14 @@ const rules: readonly Rule[] = [
   shard("slow-io", [
     "test/conformance/{cluster,delay,retry,standby}.io.*",
     "apps/node/src/embedded/{recovery,standby}.*",
+    "apps/node/src/{embedded/backup,integration/failures,sandbox/bundler,sandbox/code-image}.io.test.ts",
+    "apps/etcd/src/member/open-node.io.test.ts",
     "packages/store-level/src/{damage,garbage-collection,files/files}.io.test.ts",
-    "packages/client/src/connection/session.io.test.ts",
+    "packages/client/src/{connection/session,operations/unary-endpoints,operations/unary-operations}.io.test.ts",
   ]),
   { name: "simulation", suite: "gate", workers: "100%", matches: anyOf(["test/simulation/gate/**", "test/counts/**"]) },
   shard("models", slowModelFiles),
+  shard("slow-memory", slowSeedFiles),
   { name: "scenarios", suite: "gate", workers: "100%", matches: anyOf(slowScenarioFiles) },
   { name: "memory", suite: "gate", workers: "100%", matches: inTier("memory") },
   { name: "io", suite: "gate", workers: "100%", matches: inTier("io") },
