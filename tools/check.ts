@@ -26,12 +26,9 @@ const checks: Readonly<Record<string, () => Promise<RunResult>>> = {
   packages: () => runScript("packages.ts"),
 };
 
-/**
- * The steps of a stage run two at a time. A group of tests is a stage of its own, so that no load reaches its
- * deadlines. The exception is `smoke`: it waits only with `hangMs`, and leaves idle time that `simulation` can use.
- */
+/** The steps of a stage run two at a time. A group of tests is a stage of its own, so nothing runs beside it. */
 const firstStages = [["build"], ["lint", "types", "format", "tidy"], ["memory"]];
-const remainingStages = [["packages", "unused", "generated"], ["scenarios"], ["io"], ["simulation", "smoke"]];
+const remainingStages = [["packages", "unused", "generated"], ["scenarios"], ["io"], ["simulation"], ["smoke"]];
 
 async function runCheck(name: string, body: () => Promise<RunResult>): Promise<Count> {
   const startedAtMs = performance.now();
