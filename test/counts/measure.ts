@@ -1,8 +1,8 @@
 import { CountingClock } from "./clock.ts";
-import { startCluster } from "./cluster.ts";
+import { type Connection, startCluster } from "./cluster.ts";
 import { type Sites, countBytes, countCalls, countPromises, sampleBytes } from "./counters.ts";
 import type { Counts } from "./figures.ts";
-import { type Workload, workloads } from "./workloads.ts";
+import { type Workload, grantLease, workloads } from "./workloads.ts";
 
 interface Options {
   /** How many functions to list by calls and by bytes. */
@@ -15,11 +15,18 @@ interface Options {
 /** The runs of a workload per count. They spread the cost of tables that grow in steps. */
 const runs = 2;
 
-const clock = new CountingClock();
-const connection = await clock.run(startCluster(clock));
+async function start(): Promise<{ clock: CountingClock; connection: Connection }> {
+  const clock = new CountingClock();
+  return { clock, connection: await clock.run(startCluster(clock)) };
+}
+
+// A cluster's counters grow with its work, and take more calls to encode. With two, neither changes the other's rows.
+const [ofKeys, ofTransactions] = [await start(), await start()];
+await ofTransactions.clock.run(grantLease(ofTransactions.connection));
 
 /** Runs the workload under a counter, and checks its responses afterwards. */
 async function runUnder<Result>(counter: (work: () => Promise<void>) => Promise<Result>, workload: Workload) {
+  const { clock, connection } = workload.isTransactional === true ? ofTransactions : ofKeys;
   const responses: Buffer[][] = [];
   const result = await counter(async () => {
     for (let run = 0; run < runs; run++) responses.push(await clock.run(workload.run(connection)));

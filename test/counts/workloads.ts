@@ -6,6 +6,8 @@ import type { Connection } from "./cluster.ts";
 export interface Workload {
   /** The number of operations in one run. */
   readonly operations: number;
+  /** Whether its operations are or become transactions. */
+  readonly isTransactional?: boolean;
   run(connection: Connection): Promise<Buffer[]>;
   /** Throws unless these responses show that every operation of a run succeeded. */
   check(responses: readonly Buffer[]): void;
@@ -14,7 +16,9 @@ export interface Workload {
 type Kind = "put" | "get";
 
 const keys = Array.from({ length: 256 }, (_, index) => `counted/${index}`);
+const leasedKeys = keys.map((key) => `leased/${key}`);
 const value = Buffer.alloc(128, "v");
+const lease = "counted";
 const timeoutMs = 5_000;
 const concurrency = 64;
 
@@ -26,6 +30,10 @@ export const workloads = {
   "unary get": unary("get", concurrency, keys),
   "lone put": unary("put", 1, keys.slice(0, concurrency)),
   "lone get": unary("get", 1, keys.slice(0, concurrency)),
+  "lone transaction of 3 puts": transactions(3, 48),
+  "lone transaction of 40 puts": transactions(40, 6),
+  "leased put": unary("leased put", concurrency, leasedKeys),
+  "lone leased put": unary("leased put", 1, leasedKeys.slice(0, 48)),
 } as const;
 
 export type WorkloadName = keyof typeof workloads;
@@ -38,35 +46,65 @@ function expectResults(kind: Kind, results: readonly unknown[], operations: numb
   deepStrictEqual({ succeeded: results.filter(isRight).length }, { succeeded: operations });
 }
 
-/** Unary calls, of which `callers` start together. */
-function unary(kind: Kind, callers: number, ownKeys: readonly string[]): Workload {
-  const method = kind === "put" ? services.KV.Put : services.KV.Get;
-  const requests = ownKeys.map((key) => method.requestSerialize({ key, value }));
+/** Sends unary requests, of which `callers` start together. */
+function callAll(connection: Connection, path: string, callers: number, requests: readonly Buffer[]) {
+  return new Promise<Buffer[]>((resolve, reject) => {
+    const responses: Buffer[] = [];
+    let [started, running] = [0, 0];
+    const events: Parameters<Connection["call"]>[2] = {
+      message: (bytes) => void responses.push(bytes),
+      ended(ending) {
+        if (ending.kind !== "ok") reject(new Error(JSON.stringify(ending)));
+        else if (--running === 0) startCalls();
+      },
+    };
+    const startCalls = (): void => {
+      if (started === requests.length) return resolve(responses);
+      for (; running < callers; running++) connection.call(path, timeoutMs, events).write(requests.at(started++)!);
+    };
+    startCalls();
+  });
+}
+
+function unary(call: Kind | "leased put", callers: number, ownKeys: readonly string[]): Workload {
+  const method = { put: services.KV.Put, get: services.KV.Get, "leased put": services.Lease.Put }[call];
+  const kind = call === "get" ? "get" : "put";
+  const requests = ownKeys.map((key) => method.requestSerialize({ key, value, lease }));
   return {
     operations: requests.length,
-    run: (connection) =>
-      new Promise((resolve, reject) => {
-        const responses: Buffer[] = [];
-        let [started, running] = [0, 0];
-        const events: Parameters<Connection["call"]>[2] = {
-          message: (bytes) => void responses.push(bytes),
-          ended(ending) {
-            if (ending.kind !== "ok") reject(new Error(JSON.stringify(ending)));
-            else if (--running === 0) startCalls();
-          },
-        };
-        const startCalls = (): void => {
-          if (started === requests.length) return resolve(responses);
-          for (; running < callers; running++)
-            connection.call(method.path, timeoutMs, events).write(requests.at(started++)!);
-        };
-        startCalls();
-      }),
+    isTransactional: call === "leased put",
+    run: (connection) => callAll(connection, method.path, callers, requests),
     check: (responses) =>
       expectResults(
         kind,
         responses.map((bytes) => method.responseDeserialize(bytes)),
         requests.length,
+      ),
+  };
+}
+
+/** Grants the lease that the workloads use. */
+export async function grantLease(connection: Connection): Promise<void> {
+  const { path, requestSerialize } = services.Lease.Grant;
+  await callAll(connection, path, 1, [requestSerialize({ id: lease, ttlMs: 3_600_000 })]);
+}
+
+/** One caller's transactions, each of which puts `width` keys that the previous one has not used. */
+function transactions(width: number, operations: number): Workload {
+  const { path, requestSerialize, responseDeserialize } = services.KV.Txn;
+  const puts = keys.map((key) => ({ put: { key, value } }));
+  const requests = Array.from({ length: operations }, (_, index) =>
+    requestSerialize({ success: puts.slice(index * width, (index + 1) * width) }),
+  );
+  return {
+    operations,
+    isTransactional: true,
+    run: (connection) => callAll(connection, path, 1, requests),
+    check: (responses) =>
+      expectResults(
+        "put",
+        responses.flatMap((bytes) => responseDeserialize(bytes).results.map((result) => result.put)),
+        operations * width,
       ),
   };
 }

@@ -10,7 +10,7 @@ export const groups: readonly Mutant[] = [
     name: "group-revision-reused",
     rule: "R15, R23",
     breaks: "all writes of a group to one key get the same revision",
-    rewrites: [{ file: `${folder}draft.ts`, from: "before?.position ?? locked.position", to: "locked.position" }],
+    rewrites: [{ file: `${folder}draft.ts`, from: "} = (this.#writes.get(key) ?? ", to: "} = (" }],
     killer: modelChecked,
   },
   {
@@ -18,7 +18,11 @@ export const groups: readonly Mutant[] = [
     rule: "R23",
     breaks: "a key's version counts a group's writes as one",
     rewrites: [
-      { file: `${folder}draft.ts`, from: "(before ?? locked.current)?.version", to: "locked.current?.version" },
+      {
+        file: `${folder}draft.ts`,
+        from: "this.currentOf(key)?.version",
+        to: "this.#locked.get(key)?.current?.version",
+      },
     ],
     killer: modelChecked,
   },

@@ -176,8 +176,8 @@ export const relay: readonly Mutant[] = [
     rewrites: [
       {
         file: `${services}/store/txn/running-transactions.ts`,
-        from: "all.find((each) => each.store === store)",
-        to: "all[0] && Object.assign(all[0], { store })",
+        from: "other === store ? undefined : ",
+        to: "",
       },
     ],
     killer: byTest(`${services}/store/txn/running-transactions.test.ts`, "does not wait for those at its own member"),

@@ -166,13 +166,4 @@ export const ttl: readonly Mutant[] = [
     rewrites: [{ file: "packages/replica/src/indexing/replica-index.ts", from: " && !written.has(key)", to: "" }],
     killer: byTest("packages/replica/src/indexing/replica-index.test.ts", "is written while its page is being read"),
   },
-  {
-    name: "pruning-rejects-written-put",
-    rule: "R16",
-    breaks: "a written put is reported as not applied because pruning its lease failed",
-    rewrites: [
-      { file: `${services}/store/leases/put.ts`, from: "of unsettled) reject(error)", to: "of puts) reject(error)" },
-    ],
-    killer: byTest(`${services}/store/leases/put.test.ts`, "when pruning its lease fails"),
-  },
 ];

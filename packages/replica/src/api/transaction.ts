@@ -44,7 +44,7 @@ export type Transform<Output> = (
 export interface TransactOptions {
   /** Called before the promise resolves, with the new revision and version of the primary (lowest) key, if they are known. */
   readonly onPrimary?: ((primary: Omit<Applied<unknown>, "output">) => void) | undefined;
-  /** Called likewise for every key, with undefined if they are unknown. That may happen after the promise resolves. */
+  /** Called likewise for every key. */
   readonly onKey?: ((key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void) | undefined;
   /**
    * Called when the transaction conflicts with another node while it waits for its keys. If it returns true, the

@@ -2,7 +2,7 @@ import type { Current } from "../api/change.ts";
 import type { Contents, Resolution } from "../api/transaction.ts";
 import { revisionOf } from "../encoding/envelope.ts";
 import type { Position, Write } from "../encoding/transaction-state.ts";
-import { copyOf } from "../encoding/slab.ts";
+import { copyShortLived } from "../encoding/slab.ts";
 import type { Locked } from "./steps.ts";
 import { writeBytesOf } from "./resolution.ts";
 
@@ -17,7 +17,7 @@ import { writeBytesOf } from "./resolution.ts";
  */
 export class Draft {
   readonly #locked: ReadonlyMap<string, Locked>;
-  readonly #writes = new Map<string, Write & { readonly position: Position; readonly version: number }>();
+  readonly #writes = new Map<string, Write & { readonly position: Position; readonly current: Current | undefined }>();
   #bytes = 0;
 
   constructor(locked: ReadonlyMap<string, Locked>) {
@@ -40,10 +40,7 @@ export class Draft {
   }
 
   currentOf(key: string): Current | undefined {
-    const write = this.#writes.get(key);
-    if (write === undefined) return this.#locked.get(key)?.current;
-    const { payload, position, version, tag } = write;
-    return payload && { payload, revision: revisionOf(position), version, tag };
+    return (this.#writes.get(key) ?? this.#locked.get(key))?.current;
   }
 
   /** Returns the revision that the next write of a locked key gets. */
@@ -54,7 +51,9 @@ export class Draft {
   /** Returns the last write to a key, with the revision and version that it must be stored with. */
   writeOf(key: string): Write | undefined {
     const write = this.#writes.get(key);
-    return write && { payload: write.payload, tag: write.tag, assigned: { ...write.position, version: write.version } };
+    if (write === undefined) return undefined;
+    const { payload, tag, position, current } = write;
+    return { payload, tag, assigned: { ...position, version: current?.version ?? 0 } };
   }
 
   /** Returns the size that the values and tags would have in a commit record after `apply`. */
@@ -71,22 +70,19 @@ export class Draft {
   /** Applies the writes of one transaction. */
   apply(resolution: Resolution<unknown>): void {
     this.#bytes = this.bytesWith(resolution);
-    for (const [key, payload] of resolution.writes) {
-      const locked = this.#locked.get(key) as Locked;
-      const before = this.#writes.get(key);
-      this.#writes.set(key, {
-        // Copy the payload, because the caller may reuse its array before the round runs.
-        payload: payload && copyOf(payload),
-        tag: payload && resolution.tags?.get(key),
-        position: this.#nextPositionOf(key),
-        version: payload === undefined ? 0 : ((before ?? locked.current)?.version ?? 0) + 1,
-      });
+    for (const [key, written] of resolution.writes) {
+      // Copy the payload, because the caller may reuse its array before the round runs.
+      const payload = written && copyShortLived(written);
+      const tag = payload && resolution.tags?.get(key);
+      const position = this.#nextPositionOf(key);
+      const version = (this.currentOf(key)?.version ?? 0) + 1;
+      const current = payload && { payload, revision: revisionOf(position), version, tag };
+      this.#writes.set(key, { payload, tag, position, current });
     }
   }
 
   #nextPositionOf(key: string): Position {
-    const [before, locked] = [this.#writes.get(key), this.#locked.get(key) as Locked];
-    const { ballot, index } = before?.position ?? locked.position;
+    const { ballot, index } = (this.#writes.get(key) ?? (this.#locked.get(key) as Locked)).position;
     return { ballot, index: index + 1 };
   }
 }

@@ -65,7 +65,8 @@ export class TransactionQueue<Transaction extends Waiter, Group> {
    * Visits, in arrival order, the transactions that conflict with a group's `keys`, directly or through each other.
    * Each one for which `admit` returns true is assigned to the group.
    */
-  assignConflicting(group: Group, keys: Iterable<string>, admit: (transaction: Transaction) => boolean): void {
+  assignConflicting(group: Group, keys: ReadonlySet<string>, admit: (transaction: Transaction) => boolean): void {
+    if (!this.hasWaiters(keys)) return;
     for (const transaction of this.#findConflicting(keys).toSorted((a, b) => a.arrival - b.arrival)) {
       if (this.#isFirstInLine(transaction, group) && admit(transaction)) this.assign(transaction, group);
     }

@@ -1,6 +1,7 @@
 import { type Change, type Current, type Decision, PendingDecision } from "../api/change.ts";
 import type { Resolution, Transform } from "../api/transaction.ts";
 import { sameBytes } from "../encoding/bytes.ts";
+import { copyCurrent } from "../encoding/envelope.ts";
 import { checkKeys } from "./resolution.ts";
 
 /** The result of a transform, or the error that it threw. */
@@ -26,7 +27,7 @@ export function transformToChange<Output>(key: string, transform: Transform<Outp
     if (last !== undefined && isSameInput(last.input, current)) return last.decision;
     if (running !== undefined) return running;
     // Copy the input first, because the transform may modify the payload in place.
-    const input = current && copyOfCurrent(current);
+    const input = current && copyCurrent(current);
     const decision = runTransform(key, transform, current);
     if (!(decision instanceof Promise)) return decision;
     running = new PendingDecision(
@@ -37,10 +38,6 @@ export function transformToChange<Output>(key: string, transform: Transform<Outp
     );
     return running;
   };
-}
-
-function copyOfCurrent({ payload, revision, version, tag }: Current): Current {
-  return { payload: new Uint8Array(payload), revision, version, tag };
 }
 
 /** Whether two contents are identical. A tentative revision alone does not prove that (R15). */

@@ -101,8 +101,16 @@ export function encodeContent(content: Lease | Lock): Uint8Array {
   return Buffer.from(JSON.stringify(content));
 }
 
+/** Each put with a lease reads and rewrites it, mostly unchanged, and parsing many keys costs more than the put itself. */
+let lastParsed: { readonly payload: Buffer; readonly lease: Lease } | undefined;
+
+/** The result may be shared with other callers. */
 export function parseLease({ payload }: Pick<Current, "payload">): Lease {
-  return JSON.parse(Buffer.from(payload).toString()) as Lease;
+  if (lastParsed?.payload.equals(payload) !== true) {
+    const copy = Buffer.from(payload);
+    lastParsed = { payload: copy, lease: JSON.parse(copy.toString()) as Lease };
+  }
+  return lastParsed.lease;
 }
 
 export function parseLock(current: Pick<Current, "payload"> | undefined): Lock {

@@ -9,22 +9,11 @@ it("a put that was written is not reported as not applied when pruning its lease
   const node = memoryStoreNode(replica);
   const registers = Array.from({ length: 998 }, (_, index) => `kv/old${index}`);
   await replica.write(`${leasePrefix}l`, encodeContent({ ttlMs: 60_000, registers }));
-  // The revisions of a batch arrive only after the pruning has failed.
-  const failed = Promise.withResolvers<void>();
-  const { transact } = replica;
-  replica.transact = (keys, transform, deadline, options) =>
-    transact(keys, transform, deadline, {
-      ...options,
-      onKey: (key, after) => {
-        if (key === "kv/first") options?.onKey?.(key, after);
-        else void failed.promise.then(() => options?.onKey?.(key, after));
-      },
-    });
   vi.spyOn(replica, "read").mockRejectedValue(new ServiceError("OVERLOADED", "the read was rejected"));
 
   // The first put runs alone. The other two form one batch, and the lease has space for only one of them.
   const put = (key: string) => putWithLease(node, { key, value: Buffer.from("v"), lease: "l" }, soon());
-  const results = Promise.allSettled([put("first"), put("fits"), put("full").finally(failed.resolve)]);
+  const results = Promise.allSettled([put("first"), put("fits"), put("full")]);
   expect(await results).toMatchObject([
     { status: "fulfilled" },
     { status: "fulfilled", value: { created: true, version: 1 } },

@@ -131,16 +131,11 @@ async function writeBatch(
       for (const part of [unsettled.slice(0, half), unsettled.slice(half)]) await writeBatch(node, lease, part, route);
       return;
     }
-    // Only the unwritten puts are rejected. A written put may still be waiting for its revision, and must not be
-    // reported as `not-applied`.
     for (const { reject } of unsettled) reject(error);
   }
 }
 
-/**
- * Writes the puts that fit in the lease, and returns the rest. The written ones are settled as soon as their revision
- * is known.
- */
+/** Writes the puts that fit in the lease, and returns the rest. */
 function writePutsThatFit(
   node: LeaseContext,
   lease: string,
@@ -158,18 +153,18 @@ async function writeLocally(
   { lease, puts, registers, deadline }: PutBatch,
   shouldYield: (() => boolean) | undefined,
 ): Promise<readonly PendingPut[]> {
-  const revisions = new Map(registers.map((key) => [key, Promise.withResolvers<string>()]));
+  const revisions = new Map<string, string | undefined>();
   const outcomes = await node
     .replica()
     .transact(registers, (contents) => resolveBatch(lease, puts, contents), deadline, {
-      onKey: (key, after) => revisions.get(key)?.resolve(after?.revision ?? ""),
+      onKey: (key, after) => revisions.set(key, after?.revision),
       shouldYield,
     });
   const full: PendingPut[] = [];
   for (const [put, outcome] of outcomes) {
     if (outcome === "full") full.push(put);
     else if (outcome instanceof ServiceError) put.reject(outcome);
-    else void revisions.get(put.register)?.promise.then((revision) => put.resolve({ ...outcome, revision }));
+    else put.resolve({ ...outcome, revision: revisions.get(put.register) ?? "" });
   }
   return full;
 }

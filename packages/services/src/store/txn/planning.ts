@@ -38,7 +38,8 @@ const retryIdBytesMax = 64;
 /** Validates a transaction, and frees space in the leases that it attaches keys to. Throws a ServiceError. */
 export async function planTransaction(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
   const plan = await validateTransaction(node, txn, deadline);
-  await Promise.all([plan.success, plan.failure].map((operations) => pruneLeases(node, operations, deadline)));
+  const prunings = [plan.success, plan.failure].flatMap((operations) => pruneLeases(node, operations, deadline));
+  if (prunings.length > 0) await Promise.all(prunings);
   return plan;
 }
 
@@ -58,13 +59,13 @@ export async function validateTransaction(node: TxnContext, txn: Txn<TxnStep>, d
   }
   if (txn.retry !== undefined) checkText("retry.id", txn.retry.id, retryIdBytesMax);
   const compare = txn.compare.map((comparison) => planComparison(node, comparison));
-  const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> => {
+  const planOperations = async (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> => {
     const kept = keysKeepingExpiry(txn.compare, steps);
-    const planStep = (step: TxnStep | undefined): Promise<Operation> =>
-      isInstanceStep(step)
-        ? node.instanceSteps.plan(node.caller, step, txn.preview, deadline)
-        : planKeyStep(node, step, kept);
-    return Promise.all(steps.map(planStep));
+    // The keys come first, because an invalid one would leave the promises of earlier steps unhandled.
+    const ofKeys = steps.map((step) => (isInstanceStep(step) ? undefined : planKeyStep(node, step, kept)));
+    if (ofKeys.every((operation) => operation !== undefined)) return ofKeys;
+    const planInstance = (step: InstanceStep) => node.instanceSteps.plan(node.caller, step, txn.preview, deadline);
+    return await Promise.all(steps.map(async (step, at) => ofKeys[at] ?? (await planInstance(step as InstanceStep))));
   };
   const [success, failure] = await Promise.all([planOperations(txn.success), planOperations(txn.failure)]);
   return { txn, compare, success, failure, needsRevisions: isRetriedPut(txn) };
@@ -77,13 +78,11 @@ function isRetriedPut({ retry, preview, success }: Txn<TxnStep>): boolean {
 }
 
 /** Frees space in each shared lease for the keys that these operations attach to it. */
-async function pruneLeases(node: TxnContext, operations: readonly Operation[], deadline: number): Promise<void> {
+function pruneLeases(node: TxnContext, operations: readonly Operation[], deadline: number): Promise<void>[] {
   const wanted = new Map<string, string[]>();
-  for (const { lease, register } of operations) {
-    if (lease === undefined) continue;
-    wanted.getOrInsertComputed(lease, () => []).push(register);
-  }
-  await Promise.all([...wanted].map(([id, registers]) => pruneLease(node, id, registers, deadline)));
+  for (const { lease, register } of operations)
+    if (lease !== undefined) wanted.getOrInsertComputed(lease, () => []).push(register);
+  return Array.from(wanted, ([id, registers]) => pruneLease(node, id, registers, deadline));
 }
 
 function planComparison(node: TxnContext, comparison: TxnComparison): Comparison {
@@ -136,12 +135,11 @@ const operators = {
   LESS: (difference: number) => difference < 0,
 };
 
-/** It is async so that an invalid step rejects. Throwing would leave the promises of the earlier steps unhandled. */
-async function planKeyStep(
+function planKeyStep(
   node: TxnContext,
   step: Exclude<TxnStep, InstanceStep> | undefined,
   kept: ReadonlySet<string>,
-): Promise<Operation> {
+): Operation {
   switch (step?.kind) {
     case undefined:
       throw invalidArgument(

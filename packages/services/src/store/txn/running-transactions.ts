@@ -1,11 +1,9 @@
-import { waitAmong } from "@quorate/primitives";
+import { ChurnMap, waitAmong } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 
 /** The transactions that use one register at one member. */
 interface Users {
-  /** Undefined for this node. */
-  readonly store: StoreId | undefined;
   count: number;
   waiters: Set<(hasEnded: true) => void> | undefined;
 }
@@ -15,7 +13,8 @@ interface Users {
  * preempt each other, which looks like contention and would move the register back.
  */
 export class RunningTransactions {
-  readonly #byRegister = new Map<string, Users[]>();
+  /** The registers in use at each member, which is undefined for this node. */
+  readonly #byStore = new Map<StoreId | undefined, ChurnMap<string, Users>>();
 
   /** Runs a transaction at `store`, once those that use its registers elsewhere have ended, or at `untilMs`. */
   async run<Result>(
@@ -31,35 +30,32 @@ export class RunningTransactions {
       other.waiters ??= new Set();
       if (!(await waitAmong(clock, untilMs - clock.now(), other.waiters))) break;
     }
-    for (const register of registers) this.#usersAt(store, register).count++;
+    const inUse = this.#byStore.getOrInsertComputed(store, () => new ChurnMap());
+    for (const register of registers) {
+      const users = inUse.get(register);
+      if (users === undefined) inUse.set(register, { count: 1, waiters: undefined });
+      else users.count++;
+    }
     try {
       return await transaction(hasWaited);
     } finally {
-      for (const register of registers) this.#release(store, register);
+      for (const register of registers) release(inUse, register);
+      if (inUse.size === 0 && this.#byStore.get(store) === inUse) this.#byStore.delete(store);
     }
   }
 
   #findElsewhere(store: StoreId | undefined, registers: readonly string[]): Users | undefined {
-    for (const register of registers) {
-      const users = this.#byRegister.get(register)?.find((each) => each.store !== store);
-      if (users !== undefined) return users;
+    for (const [other, inUse] of this.#byStore) {
+      const shared = other === store ? undefined : registers.find((register) => inUse.has(register));
+      if (shared !== undefined) return inUse.get(shared);
     }
     return undefined;
   }
+}
 
-  #usersAt(store: StoreId | undefined, register: string): Users {
-    const all = this.#byRegister.getOrInsertComputed(register, () => []);
-    let users = all.find((each) => each.store === store);
-    if (users === undefined) all.push((users = { store, count: 0, waiters: undefined }));
-    return users;
-  }
-
-  #release(store: StoreId | undefined, register: string): void {
-    const users = this.#usersAt(store, register);
-    if (--users.count > 0) return;
-    const all = this.#byRegister.get(register) as Users[];
-    if (all.length === 1) this.#byRegister.delete(register);
-    else all.splice(all.indexOf(users), 1);
-    for (const wake of users.waiters ?? []) wake(true);
-  }
+function release(inUse: ChurnMap<string, Users>, register: string): void {
+  const users = inUse.get(register) as Users;
+  if (--users.count > 0) return;
+  inUse.delete(register);
+  users.waiters?.forEach((wake) => wake(true));
 }

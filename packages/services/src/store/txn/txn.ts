@@ -244,7 +244,8 @@ async function evaluatePlan(
   for (const { register, evaluate } of succeeded ? plan.success : plan.failure) {
     const before = contents.get(register);
     const current = writes.has(register) ? toPendingWrite(before, writes.get(register), tags.get(register)) : before;
-    const outcome = await evaluate(current, leases);
+    const evaluated = evaluate(current, leases);
+    const outcome = evaluated instanceof Promise ? await evaluated : evaluated;
     if (typeof outcome === "function") return { writes: new Map(), output: outcome };
     if (outcome.write !== undefined) {
       writes.set(register, outcome.write.payload);
