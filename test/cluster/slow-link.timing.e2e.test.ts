@@ -53,7 +53,7 @@ const putSmall = ({ near, prefix }: Sides) =>
   Promise.all(times(1_000, (index) => near.put(`${prefix}${index}`, text(1_000))));
 const setState = ({ near, prefix }: Sides) => near.machine("box", prefix).execute("set", text());
 
-async function countUntilSynced({ far, prefix }: Sides): Promise<number> {
+async function countUntilSynced({ far, prefix }: Pick<Sides, "far" | "prefix">): Promise<number> {
   let puts = 0;
   for await (const { type } of far.watch({ prefix })) {
     if (type === "synced") break;
@@ -205,9 +205,14 @@ const clientCases: Readonly<Record<string, Case>> = {
 };
 
 /** Opens a proxy whose link is slow in both directions, and adds its wires to a list. */
-async function openSlowLink(url: string, wires: Wire[], closing: AsyncDisposableStack): Promise<string> {
+async function openSlowLink(
+  url: string,
+  wires: Wire[],
+  closing: AsyncDisposableStack,
+  rate = bandwidth,
+): Promise<string> {
   const proxy = closing.adopt(await startProxy(url), (opened) => opened.close());
-  const [there, back] = [new Wire(bandwidth), new Wire(bandwidth)];
+  const [there, back] = [new Wire(rate), new Wire(rate)];
   proxy.link.set({ kind: "impair", there: { kind: "wire", wire: there }, back: { kind: "wire", wire: back } });
   wires.push(there, back);
   return proxy.url.replace("http:", new URL(url).protocol);
@@ -347,6 +352,52 @@ it("voters with slow links accept a put, and repair does not copy it", async () 
   await expectSent(6, wires, async () => {
     for (const key of ["x", "y", "z"]) await client.put(key, randomBytes(megabyte));
   });
+});
+
+it("at 1 Mbit/s, a backup, a list, a watch, a repair and a replacement finish together beside puts", async () => {
+  await using closing = new AsyncDisposableStack();
+  const cluster = closing.adopt(await createCluster({ flags: [] }), (started) => started.close());
+  const wires: Wire[] = [];
+  const plan = async (name: string) => {
+    const url = `http://127.0.0.1:${await freePort()}`;
+    const peerUrl = await openSlowLink(url, wires, closing, { ...bandwidth, bytesPerSecond: 125_000 });
+    return { name, url, peerUrl, flags: ["--listen-url", url, "--advertise-url", peerUrl] };
+  };
+  const [a, b, c, d] = await Promise.all([plan("a"), plan("b"), plan("c"), plan("d")]);
+  await Promise.all([cluster.form(a, b, c), cluster.start("d", ["--standby", ...d.flags])]);
+  const open = (url: string, ms?: number) =>
+    closing.adopt(connect({ endpoints: [url], discovery: false, ...(ms && { timeoutMs: ms }) }), (each) =>
+      each.close(),
+    );
+  const [patient, writer] = [open(a.url, timeoutMs), open(a.url)];
+  const [count, valueBytes] = [30, 20_000];
+  await cluster.node("c").kill();
+  for (let index = 0; index < count; index++) await patient.put(`k${index}`, randomBytes(valueBytes));
+  const { httpUrl } = await cluster.spawn("c", c.flags).ready;
+  // A restarted voter does not vote until the others have confirmed that its disk is current.
+  await open(c.url, timeoutMs).put("returned", "");
+  await cluster.node("b").kill();
+
+  const cli = async (...args: string[]): Promise<void> => {
+    const { code, stderr } = await quorate([...args, "--endpoints", a.url, "--no-discovery"], { timeoutMs });
+    expect(code, stderr).toBe(0);
+  };
+  const sentBytes = (): number => wires.reduce((sum, wire) => sum + wire.sentBytes, 0);
+  const sentBefore = sentBytes();
+  const work = Promise.all([
+    Array.fromAsync(patient.list({ prefix: "k" })),
+    countUntilSynced({ far: patient, prefix: "k" }),
+    cli("backup", "save", join(cluster.directory, "backup")),
+    cli("member", "replace", "b", "d", "--peer-urls", d.peerUrl, "--allow-degraded"),
+    eventually(async () => expect((await httpRequest(`${httpUrl}/healthz`, {})).status).toBe(200)),
+  ]);
+  let isOver = false;
+  void Promise.allSettled([work]).then(() => (isOver = true));
+  for (let index = 0; !isOver; index++) await writer.put(`a${index}`, "v");
+  const [listed, watched] = await work;
+  expect([listed.length, watched]).toEqual([count, count]);
+  // Once to c and once to d, and at most once back from c. The wires also carry the puts and the framing.
+  expect(sentBytes() - sentBefore).toBeLessThan(1.2 * 3 * count * valueBytes);
 });
 
 it("a client of quorate-etcd on a slow link completes a put and a get", async () => {

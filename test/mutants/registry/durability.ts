@@ -287,9 +287,9 @@ export const durability: readonly Mutant[] = [
     breaks: "a store that is low on disk space still copies the values it missed",
     rewrites: [
       {
-        file: "packages/replica/src/repair/jobs.ts",
-        from: "rest.length > 0 && !host.isFull)",
-        to: "rest.length > 0)",
+        file: "packages/replica/src/ranges/copier.ts",
+        from: " && !host.isFull",
+        to: "",
       },
     ],
     killer: byTest(

@@ -227,7 +227,7 @@ export const listSnapshots: readonly Mutant[] = [
     name: "stalled-key-fetches-value",
     rule: "L2, R54",
     breaks: "a store that is asked for its ballot sends its value too, outside any window",
-    rewrites: [inFile("stalled-keys", ", omitsValue: true", "")],
+    rewrites: [{ file: "packages/replica/src/ranges/fetch.ts", from: ", omitsValue: true", to: "" }],
     killer: byTest(`${folder}/stalled-keys.test.ts`, "for its ballots"),
   },
   {

@@ -43,8 +43,8 @@ export const repair: readonly Mutant[] = [
     name: "slow-copy-abandoned",
     rule: "R54",
     breaks: "a member that is sending a large value is taken for dead",
-    rewrites: [{ file: "packages/replica/src/repair/requests.ts", from: "asksForValues ? sentAtMs : ", to: "" }],
-    killer: byTest("packages/replica/src/repair/requests.test.ts", "holding up the link"),
+    rewrites: [{ file: "packages/replica/src/ranges/copier.ts", from: "waitMs + 4 * roundMs", to: "waitMs" }],
+    killer: byTest("packages/replica/src/ranges/copier.test.ts", "holding up the link"),
   },
   {
     name: "large-promise-times-out",
@@ -69,11 +69,15 @@ export const repair: readonly Mutant[] = [
   {
     name: "stored-values-rewritten",
     rule: "R54",
-    breaks: "a repair whose source is silent rewrites values that the store already has",
+    breaks: "repair rewrites values that the store already has",
     rewrites: [
-      { file: "packages/replica/src/repair/jobs.ts", from: "compareBallots(stored.accepted, ballot) < 0", to: "true" },
+      {
+        file: "packages/replica/src/repair/jobs.ts",
+        from: "(await host.selectLacking([each])).length === 0",
+        to: "false",
+      },
     ],
-    killer: byTest("packages/replica/src/repair/jobs.test.ts", "silent member"),
+    killer: byTest("packages/replica/src/ranges/narrow-link.test.ts", "list at c, .* new large"),
   },
   {
     name: "window-outlives-its-links",
@@ -89,8 +93,8 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
-        from: 'if (fetched === "stale" ||',
-        to: 'if (typeof fetched !== "object") return this.#runIdentityRounds(rest, done, reportedSizes); if (',
+        from: 'if (copied === "paused") return;',
+        to: 'if (copied === "paused") return void (await Promise.all(rest.map(({ key }) => this.#settler.rewrite(key, undefined, () => ({ needsAllMembers: true })))));',
       },
     ],
     killer: byTest("packages/replica/src/repair/interrupted-repair.test.ts", "without rounds"),
@@ -115,7 +119,7 @@ export const repair: readonly Mutant[] = [
     name: "unchosen-copy-passes-lost-promise",
     rule: "M13",
     breaks: "a restarted store takes a copy below its floor, although the other stores have not chosen it",
-    rewrites: [{ file: "packages/replica/src/repair/proofs.ts", from: " && isQuorum(quorum, holders)", to: "" }],
+    rewrites: [{ file: "packages/replica/src/ranges/copier.ts", from: " && isQuorum(quorum, holders)", to: "" }],
     killer: byTest("packages/replica/src/repair/proofs.test.ts", "only if the other voters"),
   },
   {
@@ -129,7 +133,7 @@ export const repair: readonly Mutant[] = [
     name: "chosen-copy-needs-round",
     rule: "M13, R54",
     breaks: "repair rewrites the values of a burst on all voters",
-    rewrites: [{ file: "packages/replica/src/repair/jobs.ts", from: "proven.keys.length === 0", to: "true" }],
+    rewrites: [{ file: "packages/replica/src/ranges/copier.ts", from: 'verdict === "chosen"', to: "false" }],
     killer: byTest("packages/replica/src/repair/narrow-link.test.ts", "large new values once"),
   },
   {
@@ -171,9 +175,9 @@ export const repair: readonly Mutant[] = [
     breaks: "a value that repair cannot copy because of a promise stays missing",
     rewrites: [
       {
-        file: "packages/replica/src/repair/jobs.ts",
-        from: "[...refused, ...uncopied",
-        to: "[...uncopied",
+        file: "packages/replica/src/ranges/copier.ts",
+        from: "for (const key of stored.refused) refused.add(key);",
+        to: "",
       },
     ],
     killer: bySimulator(),

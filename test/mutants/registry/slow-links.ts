@@ -74,15 +74,19 @@ export const slowLinks: readonly Mutant[] = [
     name: "arriving-value-is-repaired",
     rule: "R87",
     breaks: "repair copies a large value whose accept is still on its way",
-    rewrites: [{ file: "packages/replica/src/repair/repair.ts", from: "missing.some(mayArrive)", to: "false" }],
+    rewrites: [
+      { file: "packages/replica/src/repair/repair.ts", from: "slowLinkMs(bytes) > rate.hurryMs", to: "false" },
+    ],
     killer: byTest(transferTests, "is not copied by repair"),
   },
   {
     name: "arrived-value-is-repaired",
     rule: "R54",
     breaks: "repair fetches a large value that has arrived since the comparison, and has left the cache",
-    rewrites: [{ file: "packages/replica/src/repair/jobs.ts", from: "valueBytes > largeBytes", to: "false" }],
-    killer: byTest("packages/replica/src/repair/jobs.test.ts", "has left the cache"),
+    rewrites: [
+      { file: "packages/replica/src/ranges/copier.ts", from: "await host.selectLacking(missing)", to: "missing" },
+    ],
+    killer: byTest("packages/replica/src/ranges/narrow-link.test.ts", "list at c, .* large overwrites"),
   },
   {
     name: "transferring-peer-stream-is-replaced",

@@ -60,7 +60,7 @@ export const transactionRecords: readonly Mutant[] = [
     name: "repair-skips-recorded-key",
     rule: "M9",
     breaks: "repair counts a key as copied although its value was withheld",
-    rewrites: [{ file: "packages/replica/src/repair/jobs.ts", from: "new Set(fetched.recorded)", to: "new Set()" }],
+    rewrites: [{ file: "packages/replica/src/ranges/copier.ts", from: "new Set([...recorded, ", to: "new Set([" }],
     killer: byTest(attemptTests, "is recovered by the repair"),
   },
   {

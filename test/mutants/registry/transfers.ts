@@ -25,9 +25,9 @@ const windows = mutantsOf("R54", [
   [
     "repair-limited-by-count",
     "repair fetches whole pages, however narrow the link",
-    `${replica}/repair/requests.ts`,
-    '{ kind: "fetch", keys, bytesMax }',
-    '{ kind: "fetch", keys }',
+    `${replica}/repair/jobs.ts`,
+    "Math.ceil(windows.bytesOf([member.store]) / Math.max(1, this.#running.size))",
+    "2 ** 30",
     bySimulator("transfers"),
   ],
   [
@@ -41,17 +41,17 @@ const windows = mutantsOf("R54", [
   [
     "refused-values-fetched",
     "repair fetches each value that it must then read again in a round",
-    `${replica}/repair/jobs.ts`,
-    "isBlocked ?",
-    "false ?",
-    bySimulator("repair-transfers"),
+    `${replica}/ranges/copier.ts`,
+    "lacking.filter(isBelowFloor)",
+    "[]",
+    byTest(`${replica}/ranges/narrow-link.test.ts`, "repair at c, .* few new"),
   ],
   [
     "repair-guesses-sizes",
     "after small values, repair starts many rounds on large ones at once",
     `${replica}/repair/jobs.ts`,
-    "reportedSizes.size > 0 ?",
-    "false ?",
+    "each.key, each.valueBytes, plan",
+    "each.key, 1, plan",
     inTransfers("for as small as the first"),
   ],
   [

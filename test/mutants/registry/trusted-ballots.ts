@@ -18,7 +18,9 @@ export const trustedBallots: readonly Mutant[] = [
     name: "repairs-older-ballot",
     rule: "R43",
     breaks: "repair copies an unconfirmed value from before the last membership change",
-    rewrites: [{ file: "packages/replica/src/repair/proofs.ts", from: "verdict === true", to: "true" }],
+    rewrites: [
+      { file: "packages/replica/src/ranges/copier.ts", from: "mayCopy(configuration, ballot, holders) && ", to: "" },
+    ],
     killer: byTest(readsTest, "missed before the change"),
   },
   {

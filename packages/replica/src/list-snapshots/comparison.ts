@@ -18,7 +18,7 @@ import type { Views } from "./views.ts";
 
 export interface ComparisonOptions extends StalledKeysOptions, Pick<SubscribedQuorumOptions, "streams"> {
   readonly host: Pick<Dependencies["host"], "cachedRegisterOf" | "seenBatchesOf">;
-  readonly peers: Pick<Dependencies["peers"], "processOf">;
+  readonly peers: Pick<Dependencies["peers"], "processOf" | "queueMovedAtMs">;
   readonly lister: Pick<Lister, "scanOrSkip">;
   readonly views: Pick<Views, "open" | "advance">;
   readonly memory: MemoryShare;

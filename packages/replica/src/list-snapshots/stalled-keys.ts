@@ -1,17 +1,18 @@
-import { Timer, waitForCallback } from "@quorate/primitives";
-import { type Ballot, type StoreId, maxBallot, sameBallot, zeroBallot } from "@quorate/synod";
-import type { ResponseBody } from "../api/frame.ts";
+import { Timer } from "@quorate/primitives";
+import { type Ballot, type Observed, type StoreId, isZeroBallot, maxBallot, zeroBallot } from "@quorate/synod";
 import { unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
+import { type FetchOptions, type Held, type Silence, askForBallot, holdersOf } from "../ranges/fetch.ts";
 import type { Settler } from "../ranges/settler.ts";
 import { storedTransactionState } from "../transactions/lock-resolver.ts";
 import type { SubscribedQuorum } from "./subscribed-quorum.ts";
 import type { UnsettledKey, UnsettledKeys } from "./unsettled-keys.ts";
 
 export interface StalledKeysOptions
-  extends Pick<Dependencies, "self" | "clock" | "exchange" | "limits" | "ignoreOperationError"> {
-  readonly settler: Pick<Settler, "rewrite">;
+  extends Pick<Dependencies, "self" | "limits" | "ignoreOperationError">,
+    FetchOptions {
+  readonly settler: Pick<Settler, "copy" | "rewrite">;
   readonly waitForUnlock: (key: string, lock: Lock, deadline: number) => Promise<void>;
 }
 
@@ -30,8 +31,6 @@ export interface StalledKeysOwner {
   /** These stores do not answer, or do not accept the rewritten values. */
   readonly onUnfit: (stores: readonly StoreId[]) => void;
 }
-
-type Observed = Extract<ResponseBody, { readonly kind: "observed" }>;
 
 const concurrentMax = 64;
 const rewritesMax = 4;
@@ -115,49 +114,39 @@ export class StalledKeys {
       .map(({ accepted }) => accepted)
       .reduce(maxBallot);
     // Garbage collection has removed the tombstone, which no store reports (R14).
-    if (sameBallot(highest, zeroBallot)) return unsettled.forget(entry);
+    if (isZeroBallot(highest)) return unsettled.forget(entry);
     const local = held.get(self) as Observed;
     // One by one, the last answers would make the key unsettled again after the first had settled it.
-    const holders = [...held].flatMap(([store, { accepted }]) => (sameBallot(accepted, highest) ? [store] : []));
+    const holders = holdersOf(held, highest);
     onHeld(holders, key, highest, local.value);
     if (!this.#isCurrent(entry)) return;
-    const lacking = [...held].flatMap(([store, { accepted }]) => (sameBallot(accepted, entry.ballot) ? [] : [store]));
+    const lacking = quorum.stores.filter((store) => !holdersOf(held, entry.ballot).includes(store));
     const lock = storedTransactionState(local)?.lock;
     if (lock !== undefined && lacking.length === 0) return await waitForUnlock(key, lock, clock.now() + timeoutMs);
     if (entry.rewrites >= rewritesMax) return onUnfit(lacking);
-    await settler.rewrite(key, local.value?.length, () => {
-      if (!this.#isCurrent(entry) || !this.#owner.isAwaited()) return undefined;
-      this.#running.set(key, clock.now());
-      // A quorum that finds the key absent writes nothing, so every other attempt waits for all members.
-      return { needsAllMembers: entry.rewrites++ % 2 === 1 };
-    });
+    const begin = (): boolean => {
+      const isWanted = this.#isCurrent(entry) && this.#owner.isAwaited();
+      this.#running.set(key, isWanted ? clock.now() : Number.POSITIVE_INFINITY);
+      return isWanted;
+    };
+    const missing = { key, ballot: highest, isAbsent: local.value === undefined, valueBytes: local.value?.length };
+    if (!holders.includes(self) && (await settler.copy(missing, holders, begin))) return;
+    this.#running.set(key, Number.POSITIVE_INFINITY);
+    const isAbsentSomewhere = holdersOf(held, zeroBallot).length > 0;
+    // A quorum that finds the key absent writes nothing, so every other attempt waits for all members.
+    await settler.rewrite(key, missing.valueBytes, () =>
+      begin() ? { needsAllMembers: entry.rewrites++ % 2 === 0, isAbsentSomewhere } : undefined,
+    );
   }
 
-  /** Resolves with each store's ballot, and the local value. A store that does not answer in time is missing. */
-  async #askQuorum({ key, ballot }: UnsettledKey): Promise<ReadonlyMap<StoreId, Observed>> {
-    const { self, clock, exchange } = this.#options;
+  /** A store that does not answer in time is missing from the result. */
+  #askQuorum(entry: UnsettledKey): Promise<Held> {
+    const { clock } = this.#options;
     const { members, asked, tripMs } = this.#owner.quorum;
-    const held = new Map<StoreId, Observed>();
-    const untilMs = clock.now() + this.#owner.patienceMs();
-    for (let waitMs = 4 * tripMs; held.size < members.length && clock.now() < untilMs; waitMs *= 2) {
-      if (this.#isStopped) break;
-      const missing = members.filter(({ store }) => !held.has(store));
-      await waitForCallback<void>(clock, Math.min(waitMs, untilMs - clock.now()), (finish) => {
-        const onResponse = (store: StoreId, body: ResponseBody): void => {
-          if (body.kind === "observed") held.set(store, body);
-          if (body.kind === "confirmed") held.set(store, { kind: "observed", accepted: ballot, value: undefined });
-          if (held.size === members.length) finish();
-        };
-        const cancels = missing.map((member) => {
-          const request =
-            member.store === self
-              ? ({ kind: "read", key } as const)
-              : ({ kind: "confirm", key, ballot, omitsValue: true } as const);
-          return exchange.request([member], asked.context, request, onResponse);
-        });
-        return () => cancels.forEach((cancel) => cancel());
-      });
-    }
-    return held;
+    const { patienceMs } = this.#owner;
+    const untilMs = clock.now() + patienceMs();
+    const extend = ({ waits }: Pick<Silence, "waits">): number | undefined =>
+      clock.now() < untilMs && !this.#isStopped ? Math.min(4 * tripMs * 2 ** waits, untilMs - clock.now()) : undefined;
+    return askForBallot(this.#options, asked.context, members, entry, { waitMs: extend({ waits: 0 }) ?? 0, extend });
   }
 }

@@ -66,13 +66,13 @@ it.each([
 ])("a copy that waits in a queue for %d ms changes the window in direction %d (R54)", async (queuedMs, direction) => {
   const { clock, traffic, sent, fill } = createTraffic();
   const windows: number[] = [];
-  for (const [batch, delayMs] of [0, queuedMs].entries()) {
+  for (const [batch, delayMs] of [0, 0, queuedMs].entries()) {
     await fill(batch, "d");
     clock.nowMs += roundTripMs + delayMs;
     sent[batch]?.[1]();
     windows.push(traffic.windowBytes);
   }
-  const [before = 0, after = 0] = windows;
+  const [, before = 0, after = 0] = windows;
   expect(Math.sign(after - before)).toBe(direction);
 });
 

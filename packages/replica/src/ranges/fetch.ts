@@ -1,5 +1,5 @@
 import type { Member, ScanPage } from "@quorate/membership";
-import type { StoreId } from "@quorate/synod";
+import { type Ballot, type Observed, type StoreId, sameBallot } from "@quorate/synod";
 import type { ControlBody, FencedBody, ResponseBody } from "../api/frame.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import { keyAfter } from "../encoding/keys.ts";
@@ -92,6 +92,39 @@ export class Fetch {
     }
     if (this.#awaited.size === 0) this.end();
   }
+}
+
+/** What each store that has answered holds for a key. Only the local store's answer has the value. */
+export type Held = ReadonlyMap<StoreId, Observed>;
+
+/** Asks stores for their ballot of a key, until all have answered or been given up, or their answers are enough. */
+export async function askForBallot(
+  options: FetchOptions & Pick<Dependencies, "self">,
+  context: Context,
+  members: readonly Member[],
+  { key, ballot }: { readonly key: string; readonly ballot: Ballot },
+  patience: Patience,
+  isEnough?: (held: Held) => boolean,
+): Promise<Held> {
+  const held = new Map<StoreId, Observed>();
+  const fetch: Fetch = new Fetch(options, context, patience, (store, body) => {
+    if (body.kind === "observed") held.set(store, body);
+    if (body.kind === "confirmed") held.set(store, { kind: "observed", accepted: ballot, value: undefined });
+    if (isEnough?.(held) === true) fetch.end();
+  });
+  const others = members.filter(({ store }) => store !== options.self);
+  if (others.length > 0) fetch.ask(others, { kind: "confirm", key, ballot, omitsValue: true });
+  // The local store comes last, because it may answer at once, which would end the fetch.
+  fetch.ask(
+    members.filter(({ store }) => store === options.self),
+    { kind: "read", key },
+  );
+  await fetch.ended;
+  return held;
+}
+
+export function holdersOf(held: Held, ballot: Ballot): StoreId[] {
+  return [...held].flatMap(([store, { accepted }]) => (sameBallot(accepted, ballot) ? [store] : []));
 }
 
 type LocalPage = Pick<ScanPage, "keys" | "ballots" | "end" | "sum">;

@@ -9,10 +9,17 @@ import { Links } from "../test-support/links.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { recordWatch } from "../watch/watching.test-support.ts";
 
-/** The voter c misses some keys, and then b dies, so that every vote needs the link between a and c. */
+/**
+ * The voter c misses some keys, and then b dies, so that every vote needs the link between a and c. With b down, c can
+ * take a new key from a burst only in a round (M13). It can copy the new value of a key that it has.
+ */
+const scattered = { count: 500, valueBytes: 2_000, isMissed: (index: number) => index % 50 === 25 };
+const run = { count: 60, valueBytes: 20_000, isMissed: (index: number) => index >= 10 && index < 50 };
 const shapes = {
-  "a few scattered keys": { count: 500, valueBytes: 2_000, isMissed: (index: number) => index % 50 === 25 },
-  "a run of large values": { count: 60, valueBytes: 20_000, isMissed: (index: number) => index >= 10 && index < 50 },
+  "a few new keys": { ...scattered, isNew: true },
+  "a few overwrites": { ...scattered, isNew: false },
+  "a run of new large values": { ...run, isNew: true },
+  "a run of large overwrites": { ...run, isNew: false },
 };
 
 interface Scene {
@@ -45,7 +52,13 @@ const jobs = {
     expect([...state.keys()].toSorted()).toEqual(keys);
   },
   async repair({ cluster, missed }: Scene) {
-    for (const key of missed) await cluster.until(`the repair of ${key}`, () => isStoredOn(cluster.node("c"), key));
+    const isBehind = () =>
+      cluster
+        .node("c")
+        .replica.status()
+        .standings.find(({ node }) => node === "c")?.isBehind;
+    await cluster.until("c has caught up", () => isBehind() === false);
+    for (const key of missed) expect(await isStoredOn(cluster.node("c"), key)).toBe(true);
   },
   async replacement({ cluster, keys }: Scene, node: TestNode) {
     const d = await cluster.add("d");
@@ -54,29 +67,23 @@ const jobs = {
   },
 };
 
-/**
- * `copies` bounds how often a missed value may cross the link, beside a tenth of the data for a backup's search and the
- * copy for a new member. With b down, c can take a new key only in a round (M13), which carries its value twice. Rounds
- * at a also compete with those of c's repair.
- */
+const together = ["backup", "list", "watch", "repair", "replacement"] as const;
 const rows = [
-  { names: ["repair"], at: "c", copies: 2.5 },
-  { names: ["backup"], at: "a", copies: 1 },
-  { names: ["backup"], at: "c", copies: 1.5 },
-  { names: ["list"], at: "a", copies: 4 },
-  { names: ["list"], at: "c", copies: 3.5 },
-  { names: ["watch"], at: "a", copies: 6 },
-  { names: ["watch"], at: "c", copies: 3.5 },
-  { names: ["replacement"], at: "a", copies: 1.5 },
-  { names: ["backup", "list", "watch", "repair", "replacement"], at: "a", copies: 5 },
-  { names: ["backup", "list", "watch", "repair", "replacement"], at: "c", copies: 6 },
-] as const;
+  { names: ["repair"], at: "c" },
+  { names: ["replacement"], at: "a" },
+  ...[["backup"] as const, ["list"] as const, ["watch"] as const, together].flatMap((names) =>
+    ["a", "c"].map((at) => ({ names, at })),
+  ),
+] as readonly { readonly names: readonly (keyof typeof jobs)[]; readonly at: string }[];
+
+/** A backup and a replacement begin three epochs, each of which may end the rounds in a narrow link's window. */
+const abandonedBytes = 3 * 32 * 1024;
 
 const cases = Object.entries(shapes).flatMap(([shape, data]) => rows.map((row) => ({ shape, ...data, ...row })));
 const titled = cases.map((row) => [row.names.join(" and "), row.at, row.shape, row] as const);
 
 it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", async (_, __, ___, row) => {
-  const { count, valueBytes, isMissed, names, at, copies } = row;
+  const { count, valueBytes, isMissed, isNew, names, at } = row;
   const links = new Links();
   const options = { limits: defaultReplicaLimits, transport: links.transport };
   const cluster = await startVirtualCluster(["a", "b", "c"], 1, options);
@@ -86,7 +93,7 @@ it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", asy
   const missed = keys.filter((_, index) => isMissed(index));
   const putAll = (some: Iterable<string>) =>
     mapConcurrently(some, 50, (key) => cluster.put(a, key, "v".repeat(valueBytes)));
-  await putAll(new Set(keys).difference(new Set(missed)));
+  await putAll(new Set(keys).difference(new Set(isNew ? missed : [])));
   await cluster.pause(10);
   c.crash();
   await putAll(missed);
@@ -94,7 +101,8 @@ it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", asy
   // A restarted voter does not vote until the others have confirmed that its disk is current (R19).
   await cluster.pause(100);
   cluster.node("b").crash();
-  Object.assign(links, { bytesPerMs: 125, roundTripMs: 20, sentBytes: 0, down: "b" });
+  Object.assign(links, { bytesPerMs: 125, roundTripMs: 20, down: "b" });
+  links.largeBytesByLink.clear();
 
   const work = Promise.all(names.map((name) => jobs[name]({ cluster, keys, missed }, cluster.node(at))));
   let isOver = false;
@@ -105,7 +113,18 @@ it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", asy
   }
   await work;
 
-  const storedBytes = count * valueBytes;
-  const askedBytes = names.some((name) => name === "replacement") ? storedBytes : 0;
-  expect(links.sentBytes).toBeLessThan(copies * missed.length * valueBytes + askedBytes + 0.1 * storedBytes);
+  // Each differing value may cross a link once in each direction, and "little more" is a tenth.
+  const [storedBytes, differingBytes] = [count * valueBytes, missed.length * valueBytes];
+  const onceBytes = 1.1 * differingBytes + (names.length > 1 ? abandonedBytes : 0);
+  // Only a round sends anything back: the new value if c runs it, or else the old one in c's promise.
+  const hasRoundTrip = isNew ? at === "c" : names.includes("replacement");
+  const allowed: Record<string, number> & Record<"a c" | "c a", number> = {
+    "a c": onceBytes,
+    "c a": hasRoundTrip ? onceBytes : onceBytes - differingBytes,
+  };
+  // A backup reads the other store's version, and pays a sixteenth of the data for finding it.
+  const inbound = at === "a" ? "c a" : "a c";
+  if (names.includes("backup")) allowed[inbound] += differingBytes + storedBytes / 16;
+  if (names.includes("replacement")) allowed[`${at} d`] = 1.1 * storedBytes;
+  for (const [link, bytes] of links.largeBytesByLink) expect(bytes, link).toBeLessThan(allowed[link] ?? 0);
 });

@@ -1,22 +1,28 @@
 import { storesIn } from "@quorate/membership/internal";
+import type { StoreId } from "@quorate/synod";
 import type { Applied, Current } from "../api/change.ts";
 import { type ReadLimits, unsizedReadsMax } from "../api/unsized-reads.ts";
-import type { Dependencies } from "../dependencies/dependencies.ts";
 import { LockedBy } from "../operations/operation.ts";
-import type { Priority, TransferWindows } from "./transfer-windows.ts";
+import { type CopierOptions, type MissingRegister, copyRegisters, mayTakeCopies } from "./copier.ts";
+import type { Priority } from "./transfer-windows.ts";
 
-export interface SettlerOptions extends Pick<Dependencies, "clock"> {
-  readonly windows: TransferWindows;
+export interface SettlerOptions extends CopierOptions {
   readonly limits: ReadLimits;
-  readonly peers: Pick<Dependencies["peers"], "quorumRoundTripMs">;
-  readonly currentConfiguration: Pick<Dependencies["currentConfiguration"], "dataQuorumContext">;
   readonly proposer: {
     runIdentityRound(
       key: string,
       deadline: number,
       needsAll: boolean,
     ): Promise<Applied<Current | LockedBy | undefined>>;
+    readonly sources: { drop(keys: readonly string[]): void };
   };
+}
+
+export interface RoundPlan {
+  /** Such a round finds a value that only one store has, and allows more time for the promises that carry it. */
+  readonly needsAllMembers: boolean;
+  /** Whether some store has no value for the key. */
+  readonly isAbsentSomewhere?: boolean;
 }
 
 /** Ends a read or a round, with the size of its key and value if they have arrived. */
@@ -31,7 +37,7 @@ const unknownShare = 1 / 4;
 const roundMs = 5_000;
 
 /**
- * Paces the reads and rounds with which one job settles the keys on which the stores differ. If a store is new or far
+ * Runs the copies and rounds, and paces the reads, with which one job settles the keys on which the stores differ. If a store is new or far
  * behind, their values cross its links beside the votes (R54). Often only a response reveals a value's size.
  */
 export class Settler {
@@ -67,23 +73,52 @@ export class Settler {
   }
 
   /**
-   * Rewrites a key with an identity round, unless `plan`, which is called when the round is due, returns undefined. A
-   * majority may miss a value that only one store has, which a round that needs all members finds.
+   * Copies a register from one of its holders into the local store, if `isWanted` still returns true when that is due.
+   * Resolves with false if the key needs a round instead, which would send the value to and from every voter.
    */
-  async rewrite(
+  async copy(missing: MissingRegister, holders: readonly StoreId[], isWanted: () => boolean): Promise<boolean> {
+    const asked = this.#options.currentConfiguration.dataQuorumContext();
+    const source = asked.members.find(({ store }) => store === holders[0]);
+    if (source === undefined || !mayTakeCopies(this.#options)) return false;
+    return await this.#inTurn(missing.key, missing.valueBytes, async (end, abandon) => {
+      if (!isWanted()) return true;
+      const copied = await copyRegisters(this.#options, asked, source, [missing], { bytesMax: 1, onOverdue: abandon });
+      if (typeof copied !== "object") return false;
+      end(copied.bytes);
+      return copied.gained > 0;
+    });
+  }
+
+  /** Rewrites a key with an identity round, unless `plan`, which is called when the round is due, returns undefined. */
+  rewrite(
     key: string,
     knownBytes: number | undefined,
-    plan: () => { needsAllMembers: boolean } | undefined,
+    plan: () => RoundPlan | undefined | Promise<RoundPlan | undefined>,
   ): Promise<void> {
-    const { proposer, clock } = this.#options;
-    const end = await this.admit(knownBytes);
-    try {
-      const round = plan();
+    const { proposer, clock, windows, currentConfiguration } = this.#options;
+    return this.#inTurn(key, knownBytes, async (end) => {
+      const round = await plan();
       if (round === undefined) return;
+      // That store may refuse a cached promise only after the value has reached it (M13). Its own promise has no value.
+      if (round.isAbsentSomewhere === true) proposer.sources.drop([key]);
+      const { epoch } = currentConfiguration.context();
       const { output } = await proposer.runIdentityRound(key, clock.now() + roundMs, round.needsAllMembers);
-      end(key.length + (output instanceof LockedBy ? 0 : (output?.payload.length ?? 0)));
-    } finally {
-      end();
-    }
+      const value = output instanceof LockedBy ? undefined : output?.payload;
+      if (value !== undefined && currentConfiguration.context().epoch === epoch)
+        windows.keys.rewrittenIn.set(key, epoch);
+      end(key.length + (value?.length ?? 0));
+    });
+  }
+
+  /** Runs a step when the windows have room, and no other job of this node is moving the key's value. */
+  async #inTurn<Result>(
+    key: string,
+    knownBytes: number | undefined,
+    step: (end: EndSettling, abandon: () => void) => Promise<Result>,
+  ): Promise<Result> {
+    const end = await this.admit(knownBytes);
+    const release = await this.#options.windows.keys.claim([key]);
+    const abandon = (): void => void (release(), end());
+    return await step(end, abandon).finally(abandon);
   }
 }

@@ -29,7 +29,9 @@ function createWindow(waitingBytesMax?: number) {
 describe("a transfer window (R54)", () => {
   it("doubles in each round trip while nothing queues, and halves when much does", () => {
     const { send } = createWindow();
-    expect([20, 20, 145, 900, 900, 900].map((ms) => send(ms) / kibibyte)).toEqual([256, 512, 512, 256, 128, 128]);
+    expect([20, 20, 20, 145, 500, 500, 500].map((ms) => send(ms) / kibibyte)).toEqual([
+      128, 256, 512, 512, 256, 128, 128,
+    ]);
   });
 
   it.each([
@@ -42,16 +44,22 @@ describe("a transfer window (R54)", () => {
 
   it("starts small again when nothing has arrived for a round timeout", () => {
     const { window, send, pause } = createWindow();
-    expect([send(20), send(20)]).toEqual([256 * kibibyte, 512 * kibibyte]);
+    expect([send(20), send(20)]).toEqual([128 * kibibyte, 256 * kibibyte]);
     const endLost = window.begin(1);
     pause(1_001);
     endLost();
-    expect([window.bytes, send(20)]).toEqual([128 * kibibyte, 256 * kibibyte]);
+    expect([window.bytes, send(20)]).toEqual([32 * kibibyte, 128 * kibibyte]);
   });
 
-  it("falls below its first size once that has queued for a round timeout", () => {
+  it("falls to its first size once the usual one has queued for half a round timeout, and recovers", () => {
     const { send } = createWindow();
-    expect([send(20, 0.01), send(1_100), send(20)]).toEqual([128 * kibibyte, 32 * kibibyte, 64 * kibibyte]);
+    expect([send(20, 0.01), send(600), send(20)]).toEqual([128 * kibibyte, 32 * kibibyte, 128 * kibibyte]);
+  });
+
+  it("stays small on a link of 1 Mbit/s", () => {
+    const { window, send } = createWindow();
+    const sizes = Array.from({ length: 10 }, () => send(20 + window.bytes / 125));
+    expect(Math.max(...sizes)).toBeLessThan(64 * kibibyte);
   });
 
   it("does not grow while it is mostly unused", () => {
@@ -66,7 +74,7 @@ describe("a transfer window (R54)", () => {
 
   it("does not grow if a single value fills a narrow link", () => {
     const { send } = createWindow();
-    expect([send(860, 8), send(860, 8)]).toEqual([128 * kibibyte, 128 * kibibyte]);
+    expect([send(860, 32), send(860, 8)]).toEqual([128 * kibibyte, 128 * kibibyte]);
   });
 
   it("admits transfers in order, and a lost one makes room too", async () => {

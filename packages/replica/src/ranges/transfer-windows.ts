@@ -4,12 +4,13 @@ import type { StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import { peersMax } from "../peers/peers.ts";
 import { transferMs } from "../peers/weight.ts";
+import { MovingKeys } from "./moving-keys.ts";
 
 /** The bounds of a window. The lower one keeps a transfer moving on a busy node. */
 const bytesMin = 128 * 1024;
 const bytesMax = 8 * 1024 * 1024;
 
-/** The lower bound once a transfer has queued for a round timeout. At 1 Mbit/s, the usual one alone takes that long. */
+/** The lower bound on a link that may be narrow. At 1 Mbit/s, the usual one alone takes a round timeout. */
 const narrowBytesMin = 32 * 1024;
 
 /** The delay that a transfer may add to other messages, as a fraction of the round timeout. */
@@ -36,6 +37,7 @@ export type Priority = "client" | "background";
 
 interface Window {
   congestion: CongestionWindow;
+  isNarrow: boolean;
   readonly inFlight: Record<Priority, number>;
   deliveredAtMs: number;
 }
@@ -50,6 +52,7 @@ interface Waiter {
  * transfer counts in the window of every store that it may reach. A value that exceeds a window travels alone.
  */
 export class TransferWindows {
+  readonly keys: MovingKeys = new MovingKeys();
   readonly #clock: Pick<Clock, "now" | "after">;
   readonly #limits: WindowLimits;
   readonly #windows = new BoundedMap<StoreId, Window>(peersMax);
@@ -74,20 +77,12 @@ export class TransferWindows {
     return (delivery) => {
       const nowMs = this.#clock.now();
       for (const { window, others } of counted.splice(0)) {
-        const { congestion } = window;
-        if (delivery === "overdue") congestion.recordTimeout(bytes, usedOf(window));
+        if (delivery === "overdue") window.congestion.recordTimeout(bytes, usedOf(window));
         window.inFlight[priority] -= bytes;
         if (typeof delivery !== "object") continue;
         window.deliveredAtMs = nowMs;
         const [actualBytes, extraMs] = [delivery.bytes ?? bytes, Math.max(0, nowMs - startedAtMs - delivery.idleMs)];
-        // The first transfer meets no queue, but a large one may have spent its time on a narrow link.
-        if (congestion.baselineMs === Number.POSITIVE_INFINITY)
-          congestion.record(0, 0, Math.max(0, extraMs - transferMs(actualBytes)));
-        congestion.record(actualBytes, Math.max(others, usedOf(window)) + actualBytes, extraMs);
-        const isNarrow = congestion.size === bytesMin && extraMs - congestion.baselineMs > this.#limits.roundMs;
-        if (!isNarrow) continue;
-        window.congestion = this.#createCongestion(narrowBytesMin);
-        window.congestion.record(0, 0, congestion.baselineMs);
+        this.#measure(window, actualBytes, Math.max(others, usedOf(window)), extraMs);
       }
       this.#startWaiting();
     };
@@ -113,6 +108,22 @@ export class TransferWindows {
     });
   }
 
+  /** A link is narrow if the usual lower bound takes more than half a round timeout on it. */
+  #measure(window: Window, bytes: number, otherBytes: number, extraMs: number): void {
+    const [{ congestion }, narrowMs] = [window, this.#limits.roundMs / 2];
+    const isFirst = congestion.baselineMs === Number.POSITIVE_INFINITY;
+    // The first transfer meets no queue, but a large one may have spent its time on a narrow link.
+    if (isFirst) congestion.record(0, 0, Math.max(0, extraMs - transferMs(bytes)));
+    congestion.record(bytes, otherBytes + bytes, extraMs);
+    // The time of a small transfer says little about the rate.
+    const isSlow = bytes < narrowBytesMin / 2 ? !isFirst : extraMs > (narrowMs * bytes) / bytesMin;
+    const isQueued = congestion.size === bytesMin && extraMs - congestion.baselineMs > narrowMs;
+    if (window.isNarrow === (isSlow && (window.isNarrow || isQueued))) return;
+    window.isNarrow = !window.isNarrow;
+    window.congestion = this.#createCongestion(window.isNarrow ? narrowBytesMin : bytesMin);
+    window.congestion.record(0, 0, congestion.baselineMs);
+  }
+
   #startWaiting(): void {
     for (const priority of ["client", "background"] as const) {
       const awaited = new Set<StoreId>();
@@ -134,7 +145,12 @@ export class TransferWindows {
     const isCurrent = known !== undefined && (usedOf(known) > 0 || nowMs - known.deliveredAtMs <= this.#limits.roundMs);
     if (isCurrent) return known;
     const inFlight = { client: 0, background: 0 };
-    const window = { congestion: this.#createCongestion(bytesMin), inFlight, deliveredAtMs: nowMs };
+    const window = {
+      congestion: this.#createCongestion(narrowBytesMin),
+      isNarrow: true,
+      inFlight,
+      deliveredAtMs: nowMs,
+    };
     this.#windows.set(store, window);
     return window;
   }

@@ -1,8 +1,9 @@
 import type { ScanPage } from "@quorate/membership";
 import { type MergeablePage, lowestEndOf, mergePages } from "@quorate/membership/internal";
-import type { Ballot, StoreId } from "@quorate/synod";
+import type { StoreId } from "@quorate/synod";
 import type { StorePage } from "../api/ports.ts";
 import { isAtOrBelow } from "../encoding/keys.ts";
+import type { MissingRegister } from "../ranges/copier.ts";
 
 /** One anti-entropy pass: a comparison of this store with others, from the first key on. */
 export interface AntiEntropyPass {
@@ -77,14 +78,4 @@ export function compareRange(range: LocalRange, comparisons: ReadonlyMap<StoreId
   }
   if (end === undefined || end === range.end) return { lacking, rest: undefined };
   return { lacking, rest: { after: end, end: range.end, entries: entries.filter(([key]) => !isAtOrBelow(key, end)) } };
-}
-
-/** A register that another store accepted at a higher ballot, or that this store does not have. */
-export interface MissingRegister {
-  readonly key: string;
-  readonly ballot: Ballot;
-  /** Whether this store has no record of the key. */
-  readonly isAbsent: boolean;
-  /** The size of the other store's value. */
-  readonly valueBytes?: number | undefined;
 }

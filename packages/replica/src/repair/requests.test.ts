@@ -1,7 +1,7 @@
 import type { Member, NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import type { FencedBody, ResponseBody } from "../api/frame.ts";
+import type { FencedBody } from "../api/frame.ts";
 import type { Context } from "../peers/exchange.ts";
 import { RepairRequests } from "./requests.ts";
 
@@ -14,17 +14,16 @@ const range = {
 };
 const timeoutMs = 100;
 
-/** Creates repair requests to a member that is alive and always gives `response`, or none, with a manually advanced clock. */
-function createFixture(response?: ResponseBody) {
+/** Creates repair requests to a member that is alive and never responds, with a manually advanced clock. */
+function createFixture() {
   let nowMs = 0;
   let timers: { readonly atMs: number; readonly task: () => void }[] = [];
   const asked: FencedBody["kind"][] = [];
   const member = { lastFrameAtMs: Number.POSITIVE_INFINITY };
   const requests = new RepairRequests({
     exchange: {
-      request: (_members, _context, body, onResponse) => {
+      request: (_members, _context, body) => {
         asked.push(body.kind as FencedBody["kind"]);
-        if (response !== undefined) onResponse("s2" as StoreId, response);
         return () => undefined;
       },
       notify: () => undefined,
@@ -55,11 +54,6 @@ function createFixture(response?: ResponseBody) {
   return { requests, asked, member, wait: advancePastTimeout };
 }
 
-it("R54: a fetch reports a member's later configuration", async () => {
-  const { requests } = createFixture({ kind: "refused", why: "stale" } as ResponseBody);
-  expect(await requests.fetch(member, {} as Context, ["k"], 1_000)).toBe("stale");
-});
-
 describe("a repair request that times out", () => {
   it("is retried if the member is still sending other messages", () => {
     const { requests, asked, wait: advancePastTimeout } = createFixture();
@@ -77,13 +71,5 @@ describe("a repair request that times out", () => {
     state.lastFrameAtMs = atMs;
     advancePastTimeout();
     expect(asked).toEqual(expected);
-  });
-
-  it("is retried after such a frame if its response may be holding up the link", () => {
-    const { requests, asked, member: state, wait: advancePastTimeout } = createFixture();
-    void requests.fetch(member, {} as Context, ["k"], 1_000);
-    state.lastFrameAtMs = timeoutMs / 2;
-    advancePastTimeout();
-    expect(asked).toEqual(["fetch", "fetch"]);
   });
 });

@@ -1,4 +1,4 @@
-import type { Copies, Member } from "@quorate/membership";
+import type { Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Context } from "../peers/exchange.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
@@ -37,15 +37,7 @@ export interface CompareResponse {
   readonly standing: ReplicationLag | undefined;
 }
 
-/** The values that a member returned, and the keys that remain to be fetched. */
-export interface Fetched {
-  readonly copies: Copies;
-  /** The keys that the member did not copy, because they may have a transaction record (M9). */
-  readonly recorded: readonly string[];
-  readonly rest: readonly string[];
-}
-
-/** Sends the requests of anti-entropy. */
+/** Sends the comparisons of anti-entropy. */
 export class RepairRequests {
   readonly #options: RepairRequestsOptions;
   readonly #running = new Set<Fetch>();
@@ -71,24 +63,6 @@ export class RepairRequests {
     });
   }
 
-  /**
-   * Fetches a member's accepted values for these keys, in order, until they fill `bytesMax`. Resolves with undefined if
-   * it does not respond, and with "stale" if it has a later configuration.
-   */
-  async fetch(
-    member: Member,
-    context: Context,
-    keys: readonly string[],
-    bytesMax: number,
-  ): Promise<Fetched | "stale" | undefined> {
-    const response = (await this.#ask([member], context, { kind: "fetch", keys, bytesMax })).get(member.store);
-    if (response?.kind === "refused" && response.why === "stale") return "stale";
-    if (response?.kind !== "fetched") return undefined;
-    const { copies, recorded = [] } = response;
-    const last = Math.max(...[copies.keys, recorded].map((list) => keys.indexOf(list.at(-1) ?? "")));
-    return { copies, recorded, rest: last < 0 ? [] : keys.slice(last + 1) };
-  }
-
   stop(): void {
     for (const fetch of this.#running) fetch.end();
   }
@@ -96,13 +70,15 @@ export class RepairRequests {
   /** A member that times out, or has not responded by `stop`, is missing. Each reply shortens the wait for the others. */
   #ask(members: readonly Member[], context: Context, body: FencedBody): Promise<ReadonlyMap<StoreId, ResponseBody>> {
     const { clock, timeoutMs, hasReceivedSince, onRetry } = this.#options;
-    const [asksForValues, waitMs] = [body.kind === "fetch", initialTimeoutFactor * timeoutMs];
-    const [startedAtMs, retriedAtMs] = [clock.now(), new Map<StoreId, number>()];
+    const [waitMs, startedAtMs, retriedAtMs] = [
+      initialTimeoutFactor * timeoutMs,
+      clock.now(),
+      new Map<StoreId, number>(),
+    ];
     const extend = ({ store, waits }: Silence): number | undefined => {
-      // A frame from the first round of a full wait may have been in flight already, and its sender dead. But a large
-      // value holds up every later frame on a narrow link, so a request for values accepts that frame.
+      // A frame from the first round of a full wait may have been in flight already, and its sender dead.
       const sentAtMs = retriedAtMs.get(store) ?? startedAtMs;
-      const sinceMs = asksForValues ? sentAtMs : Math.max(sentAtMs, clock.now() - waitMs + timeoutMs);
+      const sinceMs = Math.max(sentAtMs, clock.now() - waitMs + timeoutMs);
       if (waits > retriesMax || !hasReceivedSince(store, sinceMs)) return undefined;
       onRetry(store);
       retriedAtMs.set(store, clock.now());

@@ -10,6 +10,8 @@ export class Links {
   isUplinkShared = false;
   /** The size of the values that were sent. The rest of a frame is negligible. */
   sentBytes = 0;
+  /** The same for each direction of each link, such as "a c", without the values below 1 kB. */
+  readonly largeBytesByLink: Map<string, number> = new Map();
   /** A node that is down. Nothing is sent to it. */
   down: string | undefined;
   readonly #freeAtMs = new Map<string, number>();
@@ -18,10 +20,13 @@ export class Links {
     wrapConnections(transport, (connection, peer) => (frame) => {
       if (peer === this.down) return;
       const link = this.isUplinkShared ? frame.from.node : `${frame.from.node} ${peer}`;
-      const bytes = frame.messages.flatMap(({ body }) => valuesOf(body)).reduce((sum, { length }) => sum + length, 0);
+      const sizes = frame.messages.flatMap(({ body }) => valuesOf(body)).map(({ length }) => length);
+      const bytes = sizes.reduce((sum, size) => sum + size, 0);
       const sentAtMs = Math.max(clock.now(), this.#freeAtMs.get(link) ?? 0) + bytes / this.bytesPerMs;
       this.#freeAtMs.set(link, sentAtMs);
       this.sentBytes += bytes;
+      for (const size of sizes)
+        if (size >= 1_000) this.largeBytesByLink.set(link, (this.largeBytesByLink.get(link) ?? 0) + size);
       clock.after(Math.ceil(sentAtMs + this.roundTripMs / 2 - clock.now()), () => connection.send(frame));
     });
 }

@@ -7,7 +7,7 @@ import { unsizedReadsMax } from "../api/unsized-reads.ts";
 import { type Content, hasTransactionState, hasLastTransaction } from "../encoding/envelope.ts";
 import { DeliveryPacer } from "./delivery-pacer.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
-import { MissedKeys, type MissedKeysOptions } from "./missed-keys.ts";
+import { MissedKeys } from "./missed-keys.ts";
 import { PayloadCache, ProposalCache } from "./payload-cache.ts";
 import { RangeIndex, coveringRangeOf, isSingleKeyRange } from "./range-index.ts";
 import { CommitDetector, type CommitDetectorOptions } from "./commit-detector.ts";
@@ -15,17 +15,15 @@ import type { SharedStreams, StreamsShare } from "./shared-streams.ts";
 import { type Chosen, type KeyState, isLocked, isSameContent, textBytesOf, tryDecodeContent } from "./view.ts";
 import { type RangeUsage, WatchBudget } from "./watch-budget.ts";
 import { Watcher } from "./watcher.ts";
+import type { SettlerOptions } from "../ranges/settler.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface LearnerOptions
-  extends Pick<
-      CommitDetectorOptions,
-      "self" | "phases" | "ballots" | "waitForUnlock" | "clock" | "limits" | "ignoreOperationError"
-    >,
-    Pick<MissedKeysOptions, "windows" | "exchange" | "peers">,
+  extends Pick<CommitDetectorOptions, "phases" | "ballots" | "waitForUnlock" | "ignoreOperationError">,
+    SettlerOptions,
     Pick<RangeLearnerOptions, "lister">,
-    Pick<Dependencies, "process" | "host" | "currentConfiguration"> {
-  readonly proposer: CommitDetectorOptions["proposer"] & MissedKeysOptions["proposer"];
+    Pick<Dependencies, "process"> {
+  readonly proposer: CommitDetectorOptions["proposer"] & SettlerOptions["proposer"];
   readonly sharedStreams: Pick<SharedStreams, "join">;
   /** Throws if this node may not serve clients any more. */
   readonly checkServing: () => void;

@@ -1,19 +1,17 @@
-import { type Ballot, type Register, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
+import { mapConcurrently } from "@quorate/primitives";
+import { type Ballot, type Register, type StoreId, compareBallots, isQuorum, zeroBallot } from "@quorate/synod";
+import { unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { ScannedKey } from "../list/pass.ts";
-import { type Requester, sendToMembers } from "../membership/requests.ts";
+import { sendToMembers } from "../membership/requests.ts";
+import { askForBallot, holdersOf } from "../ranges/fetch.ts";
 import { Settler, type SettlerOptions } from "../ranges/settler.ts";
 import type { CommitDetector, CommitDetectorOptions } from "./commit-detector.ts";
 import { type Chosen, isLocked } from "./view.ts";
 
 export interface MissedKeysOptions
-  extends Pick<CommitDetectorOptions, "self" | "isUnseen" | "position" | "learn" | "ignoreOperationError">,
-    Pick<Requester, "exchange" | "clock">,
-    Pick<SettlerOptions, "windows" | "limits" | "peers" | "proposer"> {
-  readonly currentConfiguration: CommitDetectorOptions["currentConfiguration"] & Requester["currentConfiguration"];
-  readonly commitDetector: Pick<
-    CommitDetector,
-    "isReported" | "read" | "readFromQuorum" | "readInRound" | "waitUntilLearned"
-  >;
+  extends Pick<CommitDetectorOptions, "isUnseen" | "position" | "learn" | "ignoreOperationError">,
+    SettlerOptions {
+  readonly commitDetector: Pick<CommitDetector, "isReported" | "read" | "readFromQuorum" | "waitUntilLearned">;
 }
 
 /** The scan that has found the keys. */
@@ -26,6 +24,7 @@ export interface Scan {
 }
 
 const readMs = 5_000;
+const concurrentMax = 64;
 
 /** Reads the scanned keys that a store has missed. */
 export class MissedKeys {
@@ -39,43 +38,64 @@ export class MissedKeys {
 
   /** Resolves when each key has been learned, or handed to the commit detector. */
   async read(keys: readonly ScannedKey[], scan: Scan): Promise<void> {
-    const { commitDetector, isUnseen } = this.#options;
-    const reads: Promise<void>[] = [];
-    for (const scanned of keys) {
+    const { commitDetector, isUnseen, limits, ignoreOperationError } = this.#options;
+    await mapConcurrently(keys, unsizedReadsMax(limits, concurrentMax), async (scanned) => {
       const { key, ballot } = scanned;
-      const end = await this.#settler.admit();
-      // A copy or a write may have brought the value meanwhile.
-      const isNeeded = !scan.isStopped() && isUnseen(key, ballot);
-      if (!isNeeded || commitDetector.isReported(key)) {
-        if (isNeeded) commitDetector.read(key, ballot);
-        end();
-        continue;
-      }
-      reads.push(this.#readKey(scanned, scan).then(end).finally(end));
-    }
-    await Promise.all(reads);
+      const isUnlearned = (): boolean => !scan.isStopped() && isUnseen(key, ballot);
+      // Another job or a write may have brought the value meanwhile.
+      const isNeeded = (): boolean => isUnlearned() && !commitDetector.isReported(key);
+      const mayLeave = !isNeeded() || (await this.#readKey(scanned, scan, isNeeded).catch(ignoreOperationError));
+      if (!isUnlearned()) return;
+      // After a copy or a round, the local store has the value, so this read only confirms it.
+      commitDetector.read(key, ballot);
+      if (mayLeave !== true) await commitDetector.waitUntilLearned((each) => each === key);
+    });
   }
 
-  /** Resolves with the size of the value, if it has arrived. */
-  async #readKey({ key, ballot, holders = [] }: ScannedKey, scan: Scan): Promise<number | undefined> {
-    const { self, commitDetector, currentConfiguration, clock, position, learn } = this.#options;
-    const [deadline, requestedAt] = [clock.now() + readMs, position()];
+  /** Resolves with false if the value could not be read, so that the commit detector may have to fetch it. */
+  async #readKey(
+    { key, ballot, holders = [], localBytes }: ScannedKey,
+    scan: Scan,
+    isNeeded: () => boolean,
+  ): Promise<boolean> {
+    const { self, host, currentConfiguration, clock, roundMs, position, learn } = this.#options;
     const candidates = scan.responsive().filter((store) => holders.includes(store) || !scan.stores.includes(store));
-    const source = holders.includes(self) ? self : holders.find((store) => candidates.includes(store));
-    // If no quorum can report the same ballot, a read would fail, so a round fetches the value instead.
-    const mayAgree = source !== undefined && isQuorum(currentConfiguration.dataQuorumContext().quorum, candidates);
-    const cached = mayAgree ? await this.#fetch(key, source) : undefined;
-    const reading = mayAgree
-      ? cached && this.#confirm(key, cached, scan, deadline)
-      : commitDetector.readInRound(key, deadline);
-    const chosen = await reading?.catch(this.#options.ignoreOperationError);
-    const bytes = (cached ?? chosen) && key.length + ((cached?.value ?? chosen?.content?.payload)?.length ?? 0);
-    if (scan.isStopped()) return bytes;
-    if (mayAgree && isSettled(chosen, ballot) && learn(key, chosen, requestedAt)) return bytes;
-    // After a round, the local store has the value, so this read only confirms it.
-    commitDetector.read(key, ballot);
-    if (chosen === undefined) await commitDetector.waitUntilLearned((each) => each === key);
-    return bytes;
+    const sources = holders.includes(self) ? [self] : holders.filter((store) => candidates.includes(store));
+    const missing = { key, ballot, isAbsent: localBytes === undefined, valueBytes: localBytes };
+    if (!holders.includes(self) && (await this.#settler.copy(missing, sources, isNeeded))) {
+      // Copies bypass the cache, and a read of a value that is not cached has every store send its own.
+      await host.loadRegister(key);
+      return true;
+    }
+    const [source] = sources;
+    // If no quorum can report the same ballot, a read would fail, so a round moves the value instead.
+    if (source === undefined || !isQuorum(currentConfiguration.dataQuorumContext().quorum, candidates)) {
+      await this.#settler.rewrite(key, localBytes, async () => {
+        if (!isNeeded()) return undefined;
+        const { context, members } = currentConfiguration.dataQuorumContext();
+        const scanned = members.filter(({ store }) => scan.stores.includes(store));
+        const held = await askForBallot(this.#options, context, scanned, missing, {
+          waitMs: roundMs,
+          extend: () => undefined,
+        });
+        return isNeeded()
+          ? { needsAllMembers: true, isAbsentSomewhere: holdersOf(held, zeroBallot).length > 0 }
+          : undefined;
+      });
+      return true;
+    }
+    const end = await this.#settler.admit();
+    try {
+      if (!isNeeded()) return true;
+      const [deadline, requestedAt] = [clock.now() + readMs, position()];
+      const cached = await this.#fetch(key, source);
+      const chosen = cached && (await this.#confirm(key, cached, scan, deadline));
+      end(cached && key.length + (cached.value?.length ?? 0));
+      if (!scan.isStopped() && isSettled(chosen, ballot)) learn(key, chosen, requestedAt);
+      return chosen !== undefined;
+    } finally {
+      end();
+    }
   }
 
   /** Reads a value from one store, so that the others need only confirm its ballot. */
