@@ -6,6 +6,7 @@ import {
   deletedInDoubt,
   stepsToEnterJoint,
   systemOf,
+  withDefaultLimit,
   o,
   readerAgent,
   replaceOne,
@@ -15,11 +16,10 @@ import {
 } from "./scope.ts";
 
 /** S7 and S8: a membership change concurrent with garbage collection, and with quorum reads. */
-export const combinedScopes: readonly Scope[] = [
+export const combinedScopes: readonly Scope[] = withDefaultLimit(1_000_000, [
   {
     name: "S7",
     about: "membership abc to bcd while a deleted key is garbage collected and re-created",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf({ kinds: ["a", "bc", "d"], first: deleteOperation("o") }, [
       coordinatorAgent(),
@@ -31,7 +31,6 @@ export const combinedScopes: readonly Scope[] = [
   {
     name: "S7 retried, after the append was deleted and is being collected",
     about: "membership abc to bcd, the key is re-created, and an append with an unknown outcome is retried",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf(
       { kinds: ["a", "b", "c", "d"], first: deleteOperation("o") },
@@ -47,7 +46,6 @@ export const combinedScopes: readonly Scope[] = [
   {
     name: "S8",
     about: "S3 with copies and a reader",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf(replaceOne, [
       coordinatorAgent({ catchUp: "copies", dataCounters: {} }),
@@ -90,7 +88,6 @@ export const combinedScopes: readonly Scope[] = [
   {
     name: "S8, after a write of the joint epoch that one store accepted and another writer never saw",
     about: "membership abc to bde with catch-up by copying, and a reader in the joint epoch",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf(
       { kinds: ["a", "c", "b", "d", "e"], first: o },
@@ -115,4 +112,4 @@ export const combinedScopes: readonly Scope[] = [
       ],
     ),
   },
-];
+]);

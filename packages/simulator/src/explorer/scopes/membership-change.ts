@@ -7,6 +7,7 @@ import {
   stepsToEnterJoint,
   four,
   systemOf,
+  withDefaultLimit,
   replaceOne,
   three,
   o,
@@ -17,7 +18,7 @@ import {
 } from "./scope.ts";
 
 /** S3 and S4: one of three members is replaced, by one coordinator or by two. */
-export const membershipChangeScopes: readonly Scope[] = [
+export const membershipChangeScopes: readonly Scope[] = withDefaultLimit(1_000_000, [
   {
     name: "S3",
     about: "membership abc to bcd, adopted by each store separately; writers in the first and last epochs",
@@ -28,7 +29,6 @@ export const membershipChangeScopes: readonly Scope[] = [
   {
     name: "S3 retry",
     about: "membership abc to bcd, with one write that is retried in the last epoch",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf(replaceOne, [
       coordinatorAgent({ atOnce: "all but adoption" }),
@@ -38,7 +38,6 @@ export const membershipChangeScopes: readonly Scope[] = [
   {
     name: "S3 joint",
     about: "one writer in the first epoch and one in the joint epoch",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf(replaceOne, [
       coordinatorAgent(),
@@ -49,21 +48,18 @@ export const membershipChangeScopes: readonly Scope[] = [
   {
     name: "S3 resumed",
     about: "the coordinator may crash at any step and then resume the joint phase",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf(replaceOne, [coordinatorAgent({ crashes: 1 }), ...writersAround]),
   },
   {
     name: "S3 created",
     about: "the key is created during a membership change while promises are garbage collected",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf({ kinds: ["a", "bc", "d"], sweeps: true }, [coordinatorAgent(), ...writersAround]),
   },
   {
     name: "S3 copies",
     about: "catch-up copies the register to the new members",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf(replaceOne, [coordinatorAgent({ catchUp: "copies" }), ...writersAround]),
   },
@@ -102,7 +98,6 @@ export const membershipChangeScopes: readonly Scope[] = [
   {
     name: "S4 race",
     about: "two concurrent membership changes, with every message on the configuration register interleaved",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf({ kinds: ["a", "b", "c", "d"] }, [
       coordinatorAgent({ registerCounters: { 1: [2], 2: [2] }, dataCounters: {}, atOnce: "nothing" }),
@@ -118,7 +113,6 @@ export const membershipChangeScopes: readonly Scope[] = [
   {
     name: "S4 abandoned",
     about: "most new members are down; rollback to the old set must be possible from every state",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf(
       {
@@ -130,7 +124,7 @@ export const membershipChangeScopes: readonly Scope[] = [
       [coordinatorAgent({ target: "bde", registerCounters: { 1: [2], 2: [2] }, atOnce: "nothing", aborts: true })],
     ),
   },
-];
+]);
 
 /** S5: membership changes that grow, shrink or completely replace the member set. */
 export const resizeScopes: readonly Scope[] = (

@@ -1,18 +1,15 @@
 import type { Operation } from "../multi-key/proposer.ts";
 import type { MultiKeyScope } from "../multi-key/system.ts";
-import type { NamedScope } from "./scope.ts";
+import { type NamedScope, withDefaultLimit } from "./scope.ts";
 
 const transaction = (keys: string): Operation => ({ kind: "transaction", keys });
 const write = (keys: string): Operation => ({ kind: "write", keys });
 
-const statesMax = 200_000;
-
 /** Scopes that check transactions in one accept using the production functions, each explored to a fixpoint. */
-export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
+export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = withDefaultLimit(200_000, [
   {
     name: "M owner",
     about: "a transaction and a write on cached promises, and a write that recovers it with two or three promises",
-    statesMax,
     owned: "xy",
     waitsForAll: true,
     proposers: [
@@ -23,7 +20,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M overtaken",
     about: "a transaction, and writes from another node to both of its keys",
-    statesMax,
     owned: "xy",
     proposers: [
       { operations: [transaction("xy")], prepares: 0 },
@@ -33,7 +29,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M lagging",
     about: "a transaction that builds on a write that one store has missed, and writes to both keys",
-    statesMax,
     owned: "xy",
     proposers: [
       { operations: [write("x"), transaction("xy")], prepares: 0 },
@@ -43,7 +38,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M three keys",
     about: "a transaction on three keys, whose recovery rewrites two of them concurrently",
-    statesMax,
     owned: "xyz",
     proposers: [
       { operations: [transaction("xyz")], prepares: 0 },
@@ -53,7 +47,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M write skew",
     about: "two transactions that each read the key that the other writes",
-    statesMax,
     owned: "xy",
     proposers: [
       { operations: [{ kind: "transaction", keys: "xy", readOnly: "y" }], prepares: 0 },
@@ -63,7 +56,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M in doubt",
     about: "a transaction that times out, is checked on either key and retried, and a recovery by another node",
-    statesMax,
     owned: "xy",
     proposers: [
       { operations: [transaction("xy")], prepares: 2, retries: true },
@@ -73,7 +65,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M lost in doubt",
     about: "a transaction that times out and is checked on either key, while another node writes one of them",
-    statesMax,
     owned: "xy",
     proposers: [
       { operations: [transaction("xy")], prepares: 2, retries: true },
@@ -83,7 +74,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M repeated recovery",
     about: "a transaction, and a write whose recovery of it times out and starts again",
-    statesMax,
     owned: "xy",
     proposers: [
       { operations: [transaction("xy")], prepares: 0 },
@@ -93,14 +83,12 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M write in doubt",
     about: "a node that writes a key of its own transaction before it checks the outcome",
-    statesMax,
     owned: "xy",
     proposers: [{ operations: [{ kind: "transaction", keys: "xy", writesInDoubt: "x" }], prepares: 3, retries: true }],
   },
   {
     name: "M repair",
     about: "a transaction and a write that recovers it, while stores copy registers from each other",
-    statesMax,
     owned: "xy",
     repairs: true,
     proposers: [
@@ -143,7 +131,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M conditional writes",
     about: "writes of one key from all three nodes, each with a prepare phase or a conditional accept",
-    statesMax,
     owned: "",
     proposers: [
       { operations: [write("x")], prepares: 1, beside: "a" },
@@ -164,7 +151,6 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M conditional restart",
     about: "a transaction and a write that may be conditional, while stores lose the promises that they kept in memory",
-    statesMax,
     owned: "",
     restarts: true,
     proposers: [
@@ -192,4 +178,4 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
       { operations: [write("x")], prepares: 2 },
     ],
   },
-];
+]);

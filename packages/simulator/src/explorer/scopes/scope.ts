@@ -30,6 +30,14 @@ export interface Scope extends NamedScope {
   readonly system: (core: Core) => System<RegisterState>;
 }
 
+/** Gives a state limit to the scopes that have none of their own. */
+export function withDefaultLimit<Full extends NamedScope>(
+  statesMax: number,
+  scopes: readonly NoInfer<Omit<Full, "statesMax"> & Partial<NamedScope>>[],
+): readonly Full[] {
+  return scopes.map((scope) => ({ statesMax, ...scope }) as Full);
+}
+
 /** The cluster that most scopes start with. */
 export const three: ConfigurationHistory = initialHistory("abc");
 /** A cluster of four. */

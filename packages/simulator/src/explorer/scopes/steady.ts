@@ -4,6 +4,7 @@ import {
   collectorAgent,
   deletedInDoubt,
   systemOf,
+  withDefaultLimit,
   oneByOne,
   readerAgent,
   writerAgent,
@@ -12,11 +13,10 @@ import {
 } from "./scope.ts";
 
 /** S1, S2 and S6: one configuration, in which a key is written, read, deleted and collected. */
-export const fixedMembershipScopes: readonly Scope[] = [
+export const fixedMembershipScopes: readonly Scope[] = withDefaultLimit(1_000_000, [
   {
     name: "S1",
     about: "two writers, three appends and three stores with the one-round-trip cache, all messages interleaved",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf({ kinds: ["abc"] }, [
       writerAgent("P", { 1: [2, 4] }, [...x, appendOperation("z")], { ...oneByOne, piggybacks: true }),
@@ -26,7 +26,6 @@ export const fixedMembershipScopes: readonly Scope[] = [
   {
     name: "S1 reads",
     about: "two writers and two quorum reads, all messages interleaved",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf({ kinds: ["abc"] }, [
       writerAgent("P", { 1: [2] }, x, oneByOne),
@@ -37,7 +36,6 @@ export const fixedMembershipScopes: readonly Scope[] = [
   {
     name: "S1 swept",
     about: "two writers on stores that garbage collect promises into their floors, all messages interleaved",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf({ kinds: ["abc"], sweeps: true }, [
       writerAgent("P", { 1: [2] }, x, oneByOne),
@@ -57,7 +55,6 @@ export const fixedMembershipScopes: readonly Scope[] = [
   {
     name: "S2 two rounds",
     about: "two appends on stores that may crash before a sync",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf({ kinds: ["abc"], crashes: true }, [
       writerAgent("P", { 1: [2] }, x),
@@ -78,7 +75,6 @@ export const fixedMembershipScopes: readonly Scope[] = [
   {
     name: "S6 two creations",
     about: "two creates after a delete, and garbage collection of the tombstone",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf({ kinds: ["abc"], first: deleteOperation("o") }, [
       writerAgent("P", { 1: [7] }, [createOperation("x")]),
@@ -89,7 +85,6 @@ export const fixedMembershipScopes: readonly Scope[] = [
   {
     name: "S6 swept",
     about: "two creates after a delete, with garbage collection of the tombstone and of promises",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf({ kinds: ["abc"], first: deleteOperation("o"), sweeps: true }, [
       writerAgent("P", { 1: [4, 7] }, [createOperation("x"), deleteOperation("d")]),
@@ -100,7 +95,6 @@ export const fixedMembershipScopes: readonly Scope[] = [
   {
     name: "S6 retried",
     about: "an append with an unknown outcome is retried during a delete, garbage collection and re-creation",
-    statesMax: 1_000_000,
     ends: "bound",
     system: systemOf({ kinds: ["abc"], first: deleteOperation("o") }, [
       writerAgent("P", { 1: [2, 6] }, x),
@@ -111,7 +105,6 @@ export const fixedMembershipScopes: readonly Scope[] = [
   {
     name: "S6 retried, after the append was deleted and is being collected",
     about: "the key is re-created, and an append with an unknown outcome is retried",
-    statesMax: 1_000_000,
     ends: "fixpoint",
     system: systemOf(
       { kinds: ["a", "b", "c"], first: deleteOperation("o") },
@@ -123,4 +116,4 @@ export const fixedMembershipScopes: readonly Scope[] = [
       deletedInDoubt,
     ),
   },
-];
+]);

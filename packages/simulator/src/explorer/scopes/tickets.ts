@@ -1,14 +1,11 @@
 import type { TicketScope } from "../tickets/system.ts";
-import type { NamedScope } from "./scope.ts";
-
-const statesMax = 100_000;
+import { type NamedScope, withDefaultLimit } from "./scope.ts";
 
 /** Scopes that check the ordering of contending operations by ticket (R39), each explored to a fixpoint. */
-export const ticketScopes: readonly (TicketScope & NamedScope)[] = [
+export const ticketScopes: readonly (TicketScope & NamedScope)[] = withDefaultLimit(100_000, [
   {
     name: "T safety",
     about: "writes to one key, with arbitrary notices and expiry",
-    statesMax,
     keys: ["x", "x"],
     stores: 3,
     rounds: [2, 1],
@@ -16,7 +13,6 @@ export const ticketScopes: readonly (TicketScope & NamedScope)[] = [
   {
     name: "T safety overlap",
     about: "overlapping multi-key writes, with arbitrary notices and expiry",
-    statesMax,
     keys: ["xy", "yz"],
     stores: 3,
     rounds: [2, 1],
@@ -24,14 +20,12 @@ export const ticketScopes: readonly (TicketScope & NamedScope)[] = [
   {
     name: "T endless",
     about: "two processes that write one key forever",
-    statesMax,
     keys: ["x", "x"],
     stores: 3,
   },
   {
     name: "T one fault",
     about: "two processes that write one key forever, after a crash, lost message, late notice or early expiry",
-    statesMax,
     keys: ["x", "x"],
     stores: 2,
     faults: 1,
@@ -39,7 +33,6 @@ export const ticketScopes: readonly (TicketScope & NamedScope)[] = [
   {
     name: "T two faults",
     about: "endless multi-key and single-key writes, after two faults",
-    statesMax,
     keys: ["xy", "y"],
     stores: 1,
     faults: 2,
@@ -47,15 +40,13 @@ export const ticketScopes: readonly (TicketScope & NamedScope)[] = [
   {
     name: "T two rivals",
     about: "endless multi-key writes, with a competitor on each key",
-    statesMax,
     keys: ["xy", "x", "y"],
     stores: 1,
   },
   {
     name: "T ring",
     about: "endless multi-key writes of three processes, each of which shares a key with the next",
-    statesMax,
     keys: ["xy", "yz", "zx"],
     stores: 1,
   },
-];
+]);

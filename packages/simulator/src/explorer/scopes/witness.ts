@@ -6,6 +6,7 @@ import {
   type AgentFactory,
   coordinatorAgent,
   systemOf,
+  withDefaultLimit,
   o,
   writerAgent,
   x,
@@ -45,11 +46,10 @@ function changeAgent(target: string, epoch: number, more: Partial<CoordinatorPla
 }
 
 /** W: two voters and a witness (W1 to W7). */
-export const witnessScopes: readonly Scope[] = [
+export const witnessScopes: readonly Scope[] = withDefaultLimit(1_500_000, [
   {
     name: "W failover",
     about: "either voter fails over; a write before, a write after, and a read in either epoch",
-    statesMax: 1_500_000,
     ends: "fixpoint",
     system: systemOf(start, [
       failoverAgent("a", 1, 2),
@@ -62,7 +62,6 @@ export const witnessScopes: readonly Scope[] = [
   {
     name: "W race",
     about: "both voters fail over concurrently, with every message on the configuration register interleaved",
-    statesMax: 1_500_000,
     ends: "fixpoint",
     system: systemOf(start, [
       failoverAgent("a", 1, 2, { atOnce: "nothing" }),
@@ -72,7 +71,6 @@ export const witnessScopes: readonly Scope[] = [
   {
     name: "W rivals",
     about: "two unfinished writes precede a failover, and the survivor reads without rewriting",
-    statesMax: 1_500_000,
     ends: "fixpoint",
     system: systemOf(start, [
       failoverAgent("a", 1, 2),
@@ -85,7 +83,6 @@ export const witnessScopes: readonly Scope[] = [
   {
     name: "W return",
     about: "a writes alone, b returns or its return is aborted, and b then fails over",
-    statesMax: 1_500_000,
     ends: "fixpoint",
     system: systemOf(start, [
       failoverAgent("a", 1, 2),
@@ -98,7 +95,6 @@ export const witnessScopes: readonly Scope[] = [
   {
     name: "W delete",
     about: "the sole voter deletes the key, which must not be garbage-collected before the other voter returns",
-    statesMax: 1_500_000,
     ends: "fixpoint",
     system: systemOf(start, [
       failoverAgent("a", 1, 2),
@@ -111,7 +107,6 @@ export const witnessScopes: readonly Scope[] = [
   {
     name: "W replace",
     about: "a new voter replaces the suspended one, and then fails over",
-    statesMax: 1_500_000,
     ends: "fixpoint",
     system: systemOf({ ...start, kinds: ["a", "b", "c", "w"] }, [
       failoverAgent("a", 1, 2),
@@ -136,7 +131,6 @@ export const witnessScopes: readonly Scope[] = [
   {
     name: "W from three voters",
     about: "a witness replaces the third voter, and a voter that may have missed a write then fails over",
-    statesMax: 1_500_000,
     ends: "fixpoint",
     system: systemOf({ history: trio, kinds: ["a", "b", "c", "w"], first: o }, [
       changeAgent("abw", 1, { deciders: "acw" }),
@@ -145,4 +139,4 @@ export const witnessScopes: readonly Scope[] = [
       writerAgent("Q", { 4: [3] }, y),
     ]),
   },
-];
+]);
