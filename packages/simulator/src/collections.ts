@@ -9,3 +9,10 @@ export function firstProblem<Item>(
   }
   return undefined;
 }
+
+/** Returns every subset of the items, starting with the empty one. */
+export function subsetsOf<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
+  const subsets: Item[][] = [[]];
+  for (const item of items) subsets.push(...subsets.map((subset) => [...subset, item]));
+  return subsets;
+}

@@ -13,6 +13,7 @@ import {
   lockStep,
 } from "@quorate/replica/internal";
 import type { ProposerId } from "@quorate/synod";
+import { subsetsOf } from "../collections.ts";
 import { bytesOf, textOf } from "../text.ts";
 import type { Emit, System } from "./system.ts";
 import { committedUpdateOf } from "../watching/snapshot-check.ts";
@@ -152,8 +153,7 @@ class GroupTransitions {
   #emitCommitRequests(group: Coordinator): void {
     const members = Object.entries(this.#scope.groups[group.name] ?? {});
     const ready = members.filter(([, keys]) => keys.split("").every((key) => key in group.locked));
-    for (let subset = 1; subset < 2 ** ready.length; subset++) {
-      const chosen = ready.filter((_, index) => (subset >> index) % 2 === 1);
+    for (const chosen of subsetsOf(ready).slice(1)) {
       const draft = new Draft(new Map(Object.entries(group.locked)));
       const reports = chosen.flatMap(([letter, keys]) => appendToKeys(draft, keys.split(""), letter));
       const locked = Object.keys(group.locked).toSorted();

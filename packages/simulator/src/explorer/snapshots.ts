@@ -1,13 +1,7 @@
-import {
-  type Configuration,
-  type ConfigurationId,
-  type Member,
-  type NodeId,
-  type Stable,
-  featureLevels,
-} from "@quorate/membership";
+import { type Configuration, type ConfigurationId, type Stable, featureLevels } from "@quorate/membership";
 import { isValidSnapshot, snapshotStoresOf, mayStartRounds, withSnapshot } from "@quorate/membership/internal";
 import { type StoreId, majority } from "@quorate/synod";
+import { membersNamed } from "./model/build.ts";
 import type { Emit, System } from "./system.ts";
 
 /** A store's state: the last epoch in which it accepted x (0 for never), and whether it accepted y. */
@@ -52,14 +46,13 @@ export interface SnapshotScope {
 }
 
 const names = ["a", "b", "c"] as const;
-const members = names.map((name): Member => ({ node: name as NodeId, store: name as StoreId, address: name }));
 const first: Stable = {
   kind: "stable",
   epoch: 1,
   id: "1" as ConfigurationId,
   parent: undefined,
   level: featureLevels.snapshots,
-  members,
+  members: membersNamed(names.join("")),
 };
 const needed = majority(names.length);
 

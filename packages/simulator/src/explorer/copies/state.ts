@@ -74,10 +74,3 @@ export function withAccepted(state: CopyState, store: Store, keys: readonly numb
   const after = { id, promised: raise(promised, keys, ballot), accepted: raise(accepted, keys, ballot) };
   return { ...state, stores: state.stores.with(state.stores.indexOf(store), after) };
 }
-
-/** Returns every subset of the stores that satisfies a condition. */
-export function subsetsOf(stores: readonly Store[], isEnough: (ids: readonly StoreId[]) => boolean): Store[][] {
-  const subsets: Store[][] = [[]];
-  for (const store of stores) subsets.push(...subsets.map((subset) => [...subset, store]));
-  return subsets.filter((subset) => isEnough(idsOf(subset)));
-}

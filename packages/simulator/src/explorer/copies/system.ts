@@ -19,6 +19,7 @@ import {
   votersIn,
 } from "@quorate/membership/internal";
 import { isQuorum } from "@quorate/synod";
+import { subsetsOf } from "../../collections.ts";
 import { currentConfiguration } from "../model/agent.ts";
 import { initialHistory, membersNamed } from "../model/build.ts";
 import type { Emit, System } from "../system.ts";
@@ -32,7 +33,6 @@ import {
   keysOf,
   proposalAt,
   raise,
-  subsetsOf,
   toBallot,
   withAccepted,
 } from "./state.ts";
@@ -104,7 +104,7 @@ function votingStores({ configuration, stores }: CopyState): readonly Store[] {
 
 function quorumsOf(state: CopyState): readonly (readonly Store[])[] {
   const quorum = dataQuorum(state.configuration);
-  return subsetsOf(votingStores(state), (ids) => isQuorum(quorum, ids));
+  return subsetsOf(votingStores(state)).filter((stores) => isQuorum(quorum, idsOf(stores)));
 }
 
 function isOnQuorum({ configuration, stores }: CopyState, key: number, ballot: number): boolean {
@@ -174,7 +174,7 @@ function emitRepairs(state: CopyState, rules: CopyRules, emit: Emit<CopyState>):
 function emitCatchUp(state: CopyState, joint: Joint, rules: CopyRules, emit: Emit<CopyState>): void {
   const old = state.stores.filter(({ id }) => joint.old.some(({ store }) => store === id));
   const targets = state.stores.filter(({ id }) => joint.new.some(({ store }) => store === id));
-  const scans = subsetsOf(old, (ids) => rules.isScanComplete(joint, ids));
+  const scans = subsetsOf(old).filter((stores) => rules.isScanComplete(joint, idsOf(stores)));
   for (const [key, copies] of state.copies.entries()) {
     for (const scanned of scans) {
       const ballot = highestIn(scanned, key);

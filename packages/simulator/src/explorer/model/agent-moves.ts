@@ -1,4 +1,4 @@
-import { type StoreId, sameBallot } from "@quorate/synod";
+import { type StoreId, formatBallot } from "@quorate/synod";
 import { Interner } from "../interner.ts";
 import { type AgentStep, type View, currentConfiguration, storeIndexesOf } from "./agent.ts";
 import { type Agent, keyOfAgent, stepsOfAgent } from "./agents.ts";
@@ -133,14 +133,9 @@ export class AgentMoves {
       const { body } = this.lookupRequest(number);
       return body.kind === "accept" ? [body] : [];
     });
-    const again = accepts.some((one, index) =>
-      accepts.some(
-        (other, later) =>
-          later > index &&
-          other.key === one.key &&
-          sameBallot(other.ballot, one.ballot) &&
-          String(other.value) !== String(one.value),
-      ),
+    const values = new Map<string, string>();
+    const again = accepts.some(
+      ({ key, ballot, value }) => values.getOrInsert(`${key} ${formatBallot(ballot)}`, String(value)) !== String(value),
     );
     return again ? "one ballot carries two values" : undefined;
   }

@@ -1,5 +1,6 @@
 import type { ConfigurationHistory, Configuration } from "@quorate/membership";
 import { type Answer, type Ballot, type Quorum, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
+import { subsetsOf } from "../../collections.ts";
 import type { Core } from "./core.ts";
 import type { ModelRequest, ModelRequestBody, ModelResponse, Round } from "./request.ts";
 import { describeConfiguration } from "./text.ts";
@@ -46,14 +47,6 @@ export function remainingCounters(counters: Counters, last: LastCounter, epoch: 
   return (counters[epoch] ?? []).filter((counter) => last.epoch !== epoch || counter > last.counter);
 }
 
-/**
- * Whether an agent has ballot counters for the current epoch of `history` or a later one. If not, it need not adopt
- * that epoch.
- */
-export function hasCountersFrom(counters: Counters, history: ConfigurationHistory): boolean {
-  return Object.keys(counters).some((epoch) => Number(epoch) >= currentConfiguration(history).epoch);
-}
-
 /** The state common to all agents. `sent` has every request sent, and `open` those that still await responses. */
 export interface AgentState {
   readonly plan: { readonly name: string };
@@ -92,10 +85,8 @@ export function withRequest<Agent extends AgentState>(
 
 /** Returns every minimal quorum, as store indexes. */
 function smallestQuorums(view: View, quorum: Quorum): readonly (readonly number[])[] {
-  let sets: (readonly number[])[] = [[]];
-  for (const storeIndex of storeIndexesOf(view, quorum)) sets = [...sets, ...sets.map((set) => [...set, storeIndex])];
   const formsQuorum = (set: readonly number[]): boolean => isQuorum(quorum, storesAt(view, set));
-  return sets.filter(
+  return subsetsOf(storeIndexesOf(view, quorum)).filter(
     (set) => formsQuorum(set) && !set.some((storeIndex) => formsQuorum(set.filter((each) => each !== storeIndex))),
   );
 }
@@ -169,6 +160,24 @@ export function adoptionSteps<Agent extends AgentState>(
     return [{ agent: after, label }];
   });
 }
+
+/**
+ * Adopts a longer configuration history, which ends the current round with an unknown outcome. An agent without ballot
+ * counters for that epoch or a later one need not adopt it.
+ */
+export function roundEndingAdoptionSteps<Agent extends RoundState>(
+  agent: Agent,
+  view: View,
+): readonly AgentStep<Agent>[] {
+  const lastEpoch = Math.max(...Object.keys(agent.plan.counters).map(Number));
+  return adoptionSteps(agent, view, (history) =>
+    currentConfiguration(history).epoch > lastEpoch
+      ? undefined
+      : { ...agent, history, phase: { kind: "idle" }, open: [] },
+  );
+}
+
+type RoundState = AgentState & { readonly plan: { readonly counters: Counters }; readonly phase: object };
 
 /** Returns the stores with these indexes. */
 export function storesAt({ stores }: View, indexes: readonly number[]): readonly StoreId[] {

@@ -10,10 +10,9 @@ import {
   type View,
   withRequest,
   remainingCounters,
-  hasCountersFrom,
   currentConfiguration,
   stepsToSend,
-  adoptionSteps,
+  roundEndingAdoptionSteps,
   possibleResponseSets,
   successfulAccepts,
   successfulPrepares,
@@ -58,14 +57,10 @@ export function keyOfCollector({ history, phase, lastCounter, sent, open }: Coll
 
 /** Every step the collector may take next. */
 export function stepsOfCollector(agent: Collector, view: View): readonly AgentStep<Collector>[] {
-  const adoptHistory = (history: ConfigurationHistory): Collector | undefined =>
-    hasCountersFrom(agent.plan.counters, history)
-      ? { ...agent, history, phase: { kind: "idle" }, open: [] }
-      : undefined;
   return [
     ...startRoundSteps(agent, view),
     ...quorumResponseSteps(agent, view),
-    ...adoptionSteps(agent, view, adoptHistory),
+    ...roundEndingAdoptionSteps(agent, view),
   ];
 }
 

@@ -34,6 +34,7 @@ import {
   withAdditionalRequest,
 } from "./coordinator-state.ts";
 import { membersNamed } from "./build.ts";
+import type { ModelResponse } from "./request.ts";
 import { cluster } from "./store.ts";
 import { describeConfiguration } from "./text.ts";
 
@@ -132,25 +133,19 @@ function receiveResponseSteps(agent: Coordinator, view: View): readonly AgentSte
     const label = `${plan.name} hears ${events[0]?.kind} from ${heardFrom}`;
     steps.push({ agent: after, label });
   };
-  if (broadcasts.adopt !== undefined) {
-    for (const responses of possibleResponseSets(view, broadcasts.adopt, "adopted")) {
-      addStep(responses.map(({ from, reply }) => ({ kind: "adopted", store: from, epoch: reply.epoch })));
-    }
+  const responseSets = <Kind extends ModelResponse["kind"]>(requestId: number | undefined, kind: Kind) =>
+    requestId === undefined ? [] : possibleResponseSets(view, requestId, kind);
+  for (const responses of responseSets(broadcasts.adopt, "adopted"))
+    addStep(responses.map(({ from, reply }) => ({ kind: "adopted", store: from, epoch: reply.epoch })));
+  for (const responses of responseSets(broadcasts.list, "page")) {
+    const record = responses.map(({ reply }) => reply.record).reduce(higherRecord, undefined);
+    addStep(
+      responses.map(({ from, reply: { page } }) => ({ kind: "paged", store: from, after: undefined, page })),
+      record,
+    );
   }
-  if (broadcasts.list !== undefined) {
-    for (const responses of possibleResponseSets(view, broadcasts.list, "page")) {
-      const record = responses.map(({ reply }) => reply.record).reduce(higherRecord, undefined);
-      addStep(
-        responses.map(({ from, reply: { page } }) => ({ kind: "paged", store: from, after: undefined, page })),
-        record,
-      );
-    }
-  }
-  if (broadcasts.install !== undefined) {
-    for (const responses of possibleResponseSets(view, broadcasts.install, "installed")) {
-      addStep(responses.map(({ from }) => ({ kind: "installed", store: from })));
-    }
-  }
+  for (const responses of responseSets(broadcasts.install, "installed"))
+    addStep(responses.map(({ from }) => ({ kind: "installed", store: from })));
   return steps;
 }
 

@@ -15,11 +15,10 @@ import {
   type View,
   withRequest,
   remainingCounters,
-  hasCountersFrom,
   currentConfiguration,
   isStale,
   stepsToSend,
-  adoptionSteps,
+  roundEndingAdoptionSteps,
   successfulAccepts,
   successfulPrepares,
   noCounter,
@@ -104,7 +103,7 @@ export function stepsOfProposer(agent: Proposer, view: View): readonly AgentStep
   return [
     ...startRoundSteps(agent, view),
     ...quorumResponseSteps(agent, view),
-    ...adoptConfigurationSteps(agent, view),
+    ...roundEndingAdoptionSteps(agent, view),
     ...restartSteps(agent),
   ];
 }
@@ -219,15 +218,6 @@ function nextBallots(
 /** Ends the current operation, so that the next can begin. */
 function finishOperation(agent: Proposer): Proposer {
   return { ...agent, phase: initialVolatileState.phase, inDoubt: undefined, operation: agent.operation + 1, open: [] };
-}
-
-/** Adopts a longer configuration history. The current round ends with an unknown outcome. */
-function adoptConfigurationSteps(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
-  return adoptionSteps<Proposer>(agent, view, (history) =>
-    hasCountersFrom(agent.plan.counters, history)
-      ? { ...agent, history, phase: { kind: "idle" }, open: [] }
-      : undefined,
-  );
 }
 
 /** Crashes and restarts, losing the current operation and all volatile state. */

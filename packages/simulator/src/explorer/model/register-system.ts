@@ -228,7 +228,7 @@ class RegisterTransitions {
 
   #isStoreDead(storeIndex: number): boolean {
     const { dead, stores } = this.#model;
-    return dead.length > 0 && dead.includes(stores[storeIndex] ?? ("" as StoreId));
+    return dead.includes(stores[storeIndex] as StoreId);
   }
 
   #sentProposals(state: RegisterState): readonly Proposal[] {

@@ -53,16 +53,18 @@ export class StoreTransitions {
     request: ModelRequest,
   ): StoreTransition | undefined {
     const index = requestId * 2 + (isOpen ? 1 : 0);
-    const moves = (this.#afterDelivery[index] ??= new Map());
-    return this.#cachedTransition(moves, number, (before) =>
-      deliver(this.#core, before, { request, requestId, isOpen }, this.#syncs),
+    const moves: Transitions = (this.#afterDelivery[index] ??= new Map());
+    return moves.getOrInsertComputed(number, () =>
+      this.#computeTransition(number, (before) =>
+        deliver(this.#core, before, { request, requestId, isOpen }, this.#syncs),
+      ),
     );
   }
 
   /** Returns the transition caused by a local step: sync, crash or sweep. */
   afterLocalStep(number: number, kind: LocalStep): StoreTransition | undefined {
     const moves = this.#afterLocalStep.getOrInsertComputed(kind, () => new Map());
-    return this.#cachedTransition(moves, number, localSteps[kind]);
+    return moves.getOrInsertComputed(number, () => this.#computeTransition(number, localSteps[kind]));
   }
 
   /** Returns the store without its responses to closed requests. `owner` identifies the requester's state. */
@@ -88,10 +90,6 @@ export class StoreTransitions {
       const given = responses.filter(({ requestId }) => isOwnRequest(requestId)).map(keyOfSentResponse);
       return this.#observableStates.intern(`${keyOfHistory(durable.state.history)}|${given.toSorted().join(";")}`);
     });
-  }
-
-  #cachedTransition(cache: Transitions, number: number, step: Step): StoreTransition | undefined {
-    return cache.getOrInsertComputed(number, () => this.#computeTransition(number, step));
   }
 
   #computeTransition(number: number, step: Step): StoreTransition | undefined {

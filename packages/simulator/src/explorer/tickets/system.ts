@@ -8,6 +8,7 @@ import {
   prepareAll,
   zeroBallot,
 } from "@quorate/synod";
+import { subsetsOf } from "../../collections.ts";
 import { bytesOf, textOf } from "../../text.ts";
 import type { Bounds, Exploration } from "../explore.ts";
 import { type Step, exploreFairly } from "../starvation.ts";
@@ -268,8 +269,4 @@ function ballotAt(counter: number): Ballot {
 
 function nameOf(who: number): ProposerId {
   return processNames.charAt(who) as ProposerId;
-}
-
-function subsetsOf([first, ...rest]: readonly Reservation[]): readonly (readonly Reservation[])[] {
-  return first === undefined ? [[]] : subsetsOf(rest).flatMap((subset) => [subset, [first, ...subset]]);
 }
