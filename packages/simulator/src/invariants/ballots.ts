@@ -25,9 +25,8 @@ export function oneValuePerBallot(): Invariant {
     const latest = last.get(key);
     if (latest !== undefined && latest.value === value && sameBallot(latest.ballot, ballot)) return undefined;
     const name = `${formatBallot(ballot)} of ${key}`;
-    const known = values.get(name);
-    if (known === undefined) values.set(name, value);
-    else if (known !== value && !sameBytes(known, value)) return `ballot ${name} carries two values`;
+    const known = values.getOrInsert(name, value);
+    if (known !== value && !sameBytes(known, value)) return `ballot ${name} carries two values`;
     last.set(key, { ballot, value });
     return undefined;
   };
@@ -38,9 +37,8 @@ export function oneValuePerBallot(): Invariant {
       firstProblem(writes, ([key, , after]) => after && checkValue(key, after.accepted, after.value)),
     onSent: ({ messages }) =>
       firstProblem(messages, ({ body }) => {
-        if (body.kind === "accept" || body.kind === "acceptAll" || body.kind === "acceptIf")
+        if (body.kind !== "fill")
           return firstProblem(proposedValuesOf(body), ({ key, ballot, value }) => checkValue(key, ballot, value));
-        if (body.kind !== "fill") return undefined;
         const { keys, ballots, values: copies } = body.copies;
         return firstProblem(keys.entries(), ([index, key]) =>
           checkValue(key, ballots[index] ?? zeroBallot, copies[index]),
@@ -59,11 +57,9 @@ export function promisesNeverDecrease(): Invariant {
     name: "promises and floors never fall",
     rule: "Acceptor, R14, M13",
     onDurable: ({ store, writes, before }) => {
-      if (compareBallots(store.floor, before.floor) < 0) {
-        return `the floor of ${store.node} fell from ${formatBallot(before.floor)} to ${formatBallot(store.floor)}`;
-      }
-      if (compareBallots(store.ceiling, before.ceiling) < 0) {
-        return `the ceiling of ${store.node} fell from ${formatBallot(before.ceiling)} to ${formatBallot(store.ceiling)}`;
+      for (const part of ["floor", "ceiling"] as const) {
+        if (compareBallots(store[part], before[part]) < 0)
+          return `the ${part} of ${store.node} fell from ${formatBallot(before[part])} to ${formatBallot(store[part])}`;
       }
       for (const [key, previous, current] of writes) {
         const [promised, now] = [promiseOf(previous, before.floor), promiseOf(current, store.floor)];

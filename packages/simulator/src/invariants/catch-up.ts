@@ -2,6 +2,7 @@ import { type Configuration, type Joint, type Member, supports } from "@quorate/
 import { isTombstone } from "@quorate/replica/internal";
 import {
   type Ballot,
+  type StoreId,
   compareBallots,
   formatBallot,
   isQuorum,
@@ -39,10 +40,7 @@ export function catchUpIsComplete(): Invariant {
       if (later.some((link) => survivorOf(link.configuration) !== undefined)) return undefined;
       for (const [key, ballot] of observer.chosen) {
         if (key === configurationKey || observer.isCollected(key, ballot)) continue;
-        const holders = members.filter((id) => {
-          const store = observer.stores.get(id);
-          return store !== undefined && observer.holds(store, key, ballot);
-        });
+        const holders = members.filter((id) => observer.holds(observer.stores.get(id), key, ballot));
         if (isQuorum(quorum, holders)) continue;
         const count = `${holders.length} of ${members.length} members`;
         return `at epoch ${configuration.epoch} only ${count} hold the chosen ballot ${formatBallot(ballot)} of ${key}`;
@@ -106,7 +104,7 @@ function findMissingValue(
     const store = observer.stores.get(id);
     for (const [key, ballot] of chosen) {
       if (key === configurationKey || observer.isCollected(key, ballot)) continue;
-      if (store !== undefined && observer.holds(store, key, ballot)) continue;
+      if (observer.holds(store, key, ballot)) continue;
       // Having no value is as good as having the tombstone, even if the key was created again since.
       const isAbsent = store !== undefined && store.image.registers.get(key)?.value === undefined;
       if (isAbsent && compareBallots(deletedAt.get(key) ?? zeroBallot, ballot) >= 0) continue;
@@ -174,10 +172,8 @@ export function onlyReplicatedTombstonesAreCollected(): Invariant {
         if (!isTombstone(previous.value)) return `${what}, which is not deleted`;
         if (configuration.kind === "joint") return `${what} in a joint configuration`;
         if (survivorOf(configuration) !== undefined) return `${what} while a voter is suspended`;
-        const lacking = voterStores(configuration.members).find((id) => {
-          const member = observer.stores.get(id);
-          return member === undefined || !observer.holds(member, key, previous.accepted);
-        });
+        const lacks = (id: StoreId) => !observer.holds(observer.stores.get(id), key, previous.accepted);
+        const lacking = voterStores(configuration.members).find(lacks);
         if (lacking !== undefined) return `${what}, which store ${lacking} has not seen`;
       }
       return undefined;

@@ -119,12 +119,11 @@ function findUnsyncedCopy(
   rejected: readonly string[],
   observer: ClusterObserver,
 ): string | undefined {
-  for (const [index, key] of keys.entries()) {
+  return firstProblem(keys.entries(), ([index, key]) => {
     const ballot = ballots[index];
-    if (ballot === undefined || rejected.includes(key) || observer.holds(store, key, ballot)) continue;
+    if (ballot === undefined || rejected.includes(key) || observer.holds(store, key, ballot)) return undefined;
     return `the copy of ${formatBallot(ballot)} of ${key}`;
-  }
-  return undefined;
+  });
 }
 
 function findUnsyncedMembershipState(

@@ -11,7 +11,7 @@ export function indexMatchesRegisters(): Invariant {
     rule: "R46",
     onDurable: ({ store: { image, node } }) => {
       if (image.sequence % Math.ceil((image.registers.size + 1) / registersPerBatch) !== 0) return undefined;
-      const records = image.index?.listIndex("", undefined, Infinity) ?? [];
+      const records = image.index.listIndex("", undefined, Infinity);
       const mismatch = findIndexMismatch({ ...image, records }, image.indexer);
       return mismatch && `on ${node}, ${mismatch}`;
     },

@@ -1,5 +1,6 @@
 import { decodeEnvelope } from "@quorate/replica/internal";
 import { type Ballot, formatBallot, sameBallot, zeroBallot } from "@quorate/synod";
+import { firstProblem } from "../collections.ts";
 import { type ClusterObserver, configurationKey } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { compareRevisions } from "./revisions-increase.ts";
@@ -58,11 +59,9 @@ export function listsAreInstants(): Invariant {
         onTaken: () => void (waiting.delete(instants) && instants.push(instantOf(observer))),
         check(revisions, covers) {
           const findProblem = (instant: Instant) =>
-            new Set([...instant.keys(), ...revisions.keys()])
-              .values()
-              .filter(covers)
-              .map((key) => explain(key, revisions.get(key), instant.get(key) ?? nothingChosen))
-              .find((problem) => problem !== undefined);
+            firstProblem([...instant.keys(), ...revisions.keys()].filter(covers), (key) =>
+              explain(key, revisions.get(key), instant.get(key) ?? nothingChosen),
+            );
           const problems = new Set(instants.map(findProblem));
           return problems.has(undefined)
             ? undefined

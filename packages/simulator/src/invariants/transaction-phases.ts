@@ -103,14 +103,11 @@ export function recordsAreKeptUntilFinished(): Invariant {
   return {
     name: "a transaction record is kept until its transaction is finished",
     rule: "M4, M10",
-    onSent: ({ from, messages }, { transactions }) => {
-      for (const { body } of messages) {
-        if (body.kind !== "forget") continue;
-        const id = body.ids.find((each) => !transactions.isFinishedById(each));
-        if (id !== undefined) return `${from.node} asks to forget ${id}, which is not finished`;
-      }
-      return undefined;
-    },
+    onSent: ({ from, messages }, { transactions }) =>
+      firstProblem(messages, ({ body }) => {
+        const id = body.kind === "forget" ? body.ids.find((each) => !transactions.isFinishedById(each)) : undefined;
+        return id === undefined ? undefined : `${from.node} asks to forget ${id}, which is not finished`;
+      }),
     onDurable: ({ store, records }, { transactions }) =>
       firstProblem(records, ({ id, before, after }) => {
         if (before === undefined || after !== undefined || transactions.isFinishedById(id)) return undefined;
@@ -230,17 +227,13 @@ function onTransactionKeys(
     return check(proposed, ledger);
   };
   return {
-    onSent: ({ messages }, observer) => {
-      const { transactions } = observer;
-      for (const message of messages) {
+    onSent: ({ messages }, observer) =>
+      firstProblem(messages, (message) => {
         const isVote = message.kind === "answer" && message.body.kind === "accepted";
         const body = isVote ? observer.questionOf(message.process, message.attempt) : message.body;
-        if (body?.kind !== "accept" && body?.kind !== "acceptAll") continue;
-        const problem = firstProblem(proposedValuesOf(body), (proposed) => checkOnce(proposed, transactions));
-        if (problem !== undefined) return problem;
-      }
-      return undefined;
-    },
+        if (body?.kind !== "accept" && body?.kind !== "acceptAll") return undefined;
+        return firstProblem(proposedValuesOf(body), (proposed) => checkOnce(proposed, observer.transactions));
+      }),
     onDurable: ({ writes }, { transactions }) =>
       firstProblem(writes, (write) => checkOnce(newValueOf(write), transactions)),
   };

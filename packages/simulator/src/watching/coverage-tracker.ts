@@ -27,7 +27,6 @@ import type { Situation } from "./situations.ts";
 export class CoverageTracker {
   readonly reached: Set<Situation> = new Set();
   readonly #observer: ClusterObserver;
-  readonly #transactions: TransactionCoverage;
   /** The stores that acknowledged an accept, by requesting process and attempt. */
   readonly #accepts = new MultiMap<string, StoreId>();
   /** The ballot that each quorum read last observed. */
@@ -41,7 +40,6 @@ export class CoverageTracker {
 
   constructor(observer: ClusterObserver) {
     this.#observer = observer;
-    this.#transactions = new TransactionCoverage(observer, (situation) => this.markReached(situation));
   }
 
   markReached(situation: Situation): void {
@@ -50,7 +48,7 @@ export class CoverageTracker {
 
   onDurable(step: DurableStep): void {
     const { store, writes, links, before } = step;
-    this.#transactions.onDurable(step);
+    this.#onDurableRecords(step);
     for (const [key, previous, current] of writes) {
       if (current === undefined && previous?.value === undefined)
         this.markReached("a promise without a value was dropped");
@@ -105,7 +103,7 @@ export class CoverageTracker {
 
   /** Records the coverage points of a value that was copied from an older epoch. */
   #onCopiedValue(
-    { id, configuration }: DurableStep["store"],
+    { id, configuration }: StoreView,
     previous: Register | undefined,
     { accepted, value }: Register,
   ): void {
@@ -149,13 +147,13 @@ export class CoverageTracker {
     for (const message of frame.messages) {
       if (message.kind === "question") {
         this.#onRequest(message.body, frame.epoch);
-        this.#transactions.onRequest(withoutConditions(message.body), frame);
+        this.#onTransactionRequest(withoutConditions(message.body), frame);
         continue;
       }
       const request = this.#observer.questionOf(message.process, message.attempt);
       if (request === undefined) continue;
       this.#onResponse(frame, message, request);
-      this.#transactions.onResponse(message.body, request, frame);
+      this.#onTransactionResponse(message.body, request, frame);
     }
   }
 
@@ -213,8 +211,7 @@ export class CoverageTracker {
       case "conflict":
         return this.#onConflict(request, body.highest);
       case "kept":
-        this.markReached("a collection was refused");
-        return;
+        return this.markReached("a collection was refused");
       case "page":
         if (!body.page.last) this.markReached("a listing took several pages");
         return;
@@ -225,8 +222,7 @@ export class CoverageTracker {
         if (body.refused.length > 0) this.markReached("a copy was refused");
         return;
       case "reserved":
-        this.markReached("a reservation was made");
-        return;
+        return this.markReached("a reservation was made");
       case "refused":
         if (body.why === "stale") this.markReached("a question was refused as stale");
         if (body.why === "behind") this.markReached("a question was refused as behind");
@@ -252,37 +248,22 @@ export class CoverageTracker {
     if (known !== undefined && known !== ballot) this.markReached("a quorum read found different ballots");
     this.#observed.set(reading, ballot);
   }
-}
 
-/** Whether a value is a tombstone that an earlier epoch wrote. */
-function isOldTombstone(value: Uint8Array, epoch: number): boolean {
-  return isTombstone(value) && decodeEnvelope(value).ballot.epoch < epoch;
-}
-
-/** Detects the coverage points of transactions in one accept, and of promises in memory (M1 to M14). */
-class TransactionCoverage {
-  readonly #observer: ClusterObserver;
-  readonly #reach: (situation: Situation) => void;
-
-  constructor(observer: ClusterObserver, reach: (situation: Situation) => void) {
-    this.#observer = observer;
-    this.#reach = reach;
-  }
-
-  onDurable({ store, links, records }: DurableStep): void {
+  /** Detects the coverage points of transactions in one accept, and of promises in memory (M1 to M14). */
+  #onDurableRecords({ store, links, records }: DurableStep): void {
     // The survivor scans only its own store, so no frame shows this.
     const adopted = links.at(-1)?.configuration;
     const isReturn = adopted?.kind === "joint" && adopted.old.some(({ role }) => role === "suspended");
     if (isReturn && [...store.records.keys()].some((id) => !this.#observer.transactions.isFinishedById(id)))
-      this.#reach("the return of a voter met a transaction record");
+      this.markReached("the return of a voter met a transaction record");
     for (const { id, before, after } of records) {
       const isChosen = this.#observer.transactions.get(id)?.chosen !== undefined;
-      if (isChosen) this.#reach("a transaction was chosen in one accept");
-      else if (before !== undefined && after === undefined) this.#reach("a transaction was rolled back");
+      if (isChosen) this.markReached("a transaction was chosen in one accept");
+      else if (before !== undefined && after === undefined) this.markReached("a transaction was rolled back");
     }
   }
 
-  onRequest(body: RequestBody, { epoch }: Frame): void {
+  #onTransactionRequest(body: RequestBody, { epoch }: Frame): void {
     const { transactions } = this.#observer;
     if (
       body.kind === "accept" &&
@@ -290,29 +271,36 @@ class TransactionCoverage {
       hasTransactionState(body.value) &&
       transactions.covers(body.key)
     )
-      this.#reach("a key of an earlier proposal was locked");
+      this.markReached("a key of an earlier proposal was locked");
     if (body.kind !== "acceptAll") return;
     if (body.values.some((value) => hasTransactionState(value) && decodeEnvelope(value).transactionState?.commitRecord))
-      this.#reach("a proposal carried a commit record");
+      this.markReached("a proposal carried a commit record");
     const original = transactions.get(body.id)?.proposals[0]?.ballots[0];
     if (original === undefined || body.ballots.some((ballot) => sameBallot(ballot, original))) return;
-    this.#reach(`a recovery proposed ${body.previous === undefined ? "a committed" : "an unmarked"} transaction again`);
-    if (original.epoch < epoch) this.#reach("a transaction was recovered in a later epoch");
+    this.markReached(
+      `a recovery proposed ${body.previous === undefined ? "a committed" : "an unmarked"} transaction again`,
+    );
+    if (original.epoch < epoch) this.markReached("a transaction was recovered in a later epoch");
   }
 
-  onResponse(body: ResponseBody, request: RequestBody, { from, epoch }: Frame): void {
+  #onTransactionResponse(body: ResponseBody, request: RequestBody, { from, epoch }: Frame): void {
     const { links, stores } = this.#observer;
     if (
       body.kind === "promised" &&
       "key" in request &&
       stores.get(from.store)?.image.registers.has(request.key) === false
     )
-      this.#reach("a promise was kept in memory");
+      this.markReached("a promise was kept in memory");
     if (body.kind === "promisedAll" && body.reports.length === 0)
-      this.#reach("a promise for several keys was too large");
-    if (body.kind === "conflict" && request.kind === "commit") this.#reach("a commit met a higher promise");
-    if (body.kind === "fetched" && body.recorded !== undefined) this.#reach("a repair met a transaction record");
+      this.markReached("a promise for several keys was too large");
+    if (body.kind === "conflict" && request.kind === "commit") this.markReached("a commit met a higher promise");
+    if (body.kind === "fetched" && body.recorded !== undefined) this.markReached("a repair met a transaction record");
     if (body.kind === "scanned" && body.page.recorded !== undefined && links.get(epoch)?.configuration.kind === "joint")
-      this.#reach("a catch-up met a transaction record");
+      this.markReached("a catch-up met a transaction record");
   }
+}
+
+/** Whether a value is a tombstone that an earlier epoch wrote. */
+function isOldTombstone(value: Uint8Array, epoch: number): boolean {
+  return isTombstone(value) && decodeEnvelope(value).ballot.epoch < epoch;
 }

@@ -1,7 +1,7 @@
 import type { Operation } from "@quorate/linearizability";
 import { type Envelope, type SecondaryUpdate, decodeEnvelope } from "@quorate/replica/internal";
 import type { BackupSnapshotEntry } from "@quorate/replica";
-import { isZeroBallot } from "@quorate/synod";
+import { formatBallot, isZeroBallot } from "@quorate/synod";
 import { compareRevisions } from "../invariants/revisions-increase.ts";
 import { textOf } from "../text.ts";
 import type { Content } from "./model.ts";
@@ -41,8 +41,7 @@ export function resolveSnapshot(
     // register represents the collected tombstone, just as a missing one does. It is not a state older than the key's
     // writes.
     if (payload === undefined && isZeroBallot(envelope.ballot) && wasCollected(key)) continue;
-    const { epoch, counter, proposer } = envelope.ballot;
-    const revision = `${epoch}.${counter}.${proposer}.${envelope.index}`;
+    const revision = `${formatBallot(envelope.ballot)}.${envelope.index}`;
     contents.set(key, { revision, content: payload && textOf(payload) });
   }
   return contents;
@@ -70,7 +69,6 @@ export function historyBefore<Input, Output>(
   return history.flatMap((operation): Operation<Input, Output>[] => {
     const { output: _, return: returned, ...invocation } = operation;
     if (returned !== undefined && returned < begun) return [operation];
-    if (operation.outcome === "not-applied" && operation.call < begun) return [{ ...invocation, outcome: "unknown" }];
     return operation.call < taken ? [{ ...invocation, outcome: "unknown" }] : [];
   });
 }

@@ -18,7 +18,7 @@ import type { Owner, VirtualTime } from "./virtual-time.ts";
 export interface Image {
   readonly registers: Map<string, Register>;
   readonly meta: Map<string, Uint8Array>;
-  readonly index?: MemoryIndexRecords;
+  readonly index: MemoryIndexRecords;
   /** The indexer of the last process that wrote to the disk, for the invariants. */
   indexer?: Indexer | undefined;
   sequence: number;
@@ -76,7 +76,7 @@ export class Disk {
       if (value === undefined) image.meta.delete(name);
       else image.meta.set(name, value);
     }
-    image.index?.apply(index);
+    image.index.apply(index);
     image.indexer = this.indexer;
     image.counter = counter;
     image.registersTotal = registersTotal;
@@ -124,7 +124,7 @@ export class Disk {
 
 /** Copies an image for a later rollback. Registers and bytes are immutable, so they are shared. */
 export function copyImage({ registers, meta, index, ...rest }: Image): Image {
-  return { ...rest, registers: new Map(registers), meta: new Map(meta), ...(index && { index: index.clone() }) };
+  return { ...rest, registers: new Map(registers), meta: new Map(meta), index: index.clone() };
 }
 
 function emptyImage(): Image {
@@ -178,7 +178,7 @@ export class DiskStore implements AcceptorStore {
 
   #readIndex(): MemoryIndexRecords {
     this.#beginRead();
-    return this.#options.disk.image.index ?? new MemoryIndexRecords();
+    return this.#options.disk.image.index;
   }
 
   async open(): Promise<StoreHead> {
