@@ -53,7 +53,7 @@ const nodesMax = 14;
 export class Administrator {
   readonly #options: AdministratorOptions;
   /** The requested member sets, whose outcomes may be unknown. */
-  requestedTargets: (readonly SimNode[])[] = [];
+  readonly requestedTargets: (readonly SimNode[])[] = [];
 
   constructor(options: AdministratorOptions) {
     this.#options = options;
@@ -101,7 +101,7 @@ export class Administrator {
     const { trace, watch, stream, plan, name } = this.#options;
     const nameOf = (node: SimNode) => (node === witness ? `${node.name} (witness)` : node.name);
     trace.note("ask-change", name, target.length, () => `${coordinator.name}: to ${target.map(nameOf).join(",")}`);
-    this.requestedTargets = [...this.requestedTargets, target];
+    this.requestedTargets.push(target);
     if (stream.chance(plan.aborts)) this.#abortLater(stream.between(1, 400));
     const allowDegraded = stream.chance(0.2);
     if (allowDegraded) watch.witness.allowDegraded(target.map((node) => node.target));
@@ -133,10 +133,9 @@ export class Administrator {
 
   /** Sends the request again to any voter, as a controller does that has lost its connection or its state (R57). */
   async #retryLater(request: ChangeRequest, calls: Stream): Promise<void> {
-    const { cluster, time } = this.#options;
-    await time.sleep(calls.between(1, 400));
-    const voters = cluster.nodes.filter((node) => node.isUp && node.isVoter);
-    if (voters.length > 0) await callChange(this.#options, calls.pick(voters), request).catch(describeFailure);
+    await this.#options.time.sleep(calls.between(1, 400));
+    const voter = this.#pickRunningVoter(calls);
+    if (voter !== undefined) await callChange(this.#options, voter, request).catch(describeFailure);
   }
 
   #abortLater(delayMs: number): void {
@@ -222,9 +221,8 @@ export class Administrator {
     return [...known, ...added];
   }
 
-  #pickRunningVoter(): SimNode | undefined {
-    const { cluster, stream } = this.#options;
-    const members = cluster.nodes.filter((node) => node.isUp && node.isVoter);
+  #pickRunningVoter(stream = this.#options.stream): SimNode | undefined {
+    const members = this.#options.cluster.nodes.filter((node) => node.isUp && node.isVoter);
     return members.length === 0 ? undefined : stream.pick(members);
   }
 }

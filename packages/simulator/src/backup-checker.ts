@@ -1,7 +1,8 @@
 import { type BackupSnapshot, type BackupSnapshotEntry, OperationError } from "@quorate/replica";
 import { BackupResolver } from "@quorate/replica/internal";
 import { zeroBallot } from "@quorate/synod";
-import type { Bank } from "./bank.ts";
+import { type ClientOptions, accounts } from "./bank.ts";
+import { firstProblem } from "./collections.ts";
 import { findMissingWrite, findWrongTotal } from "./watching/backup-transactions.ts";
 import { bankModel } from "./watching/bank-model.ts";
 import {
@@ -12,14 +13,8 @@ import {
 } from "./watching/snapshot-check.ts";
 import { checkSnapshotHistory } from "./watching/history-check.ts";
 import { keyModel } from "./watching/model.ts";
-import { type ActorOptions, describeFailure } from "./cluster.ts";
+import { describeFailure } from "./cluster.ts";
 import { ProcessDied, type SimNode } from "./world/node.ts";
-import type { Workload } from "./workload.ts";
-
-export interface BackupCheckerOptions extends ActorOptions {
-  readonly workload: Workload;
-  readonly bank: Bank;
-}
 
 interface Timestamps {
   readonly keys: number;
@@ -44,10 +39,10 @@ const last = { call: 2 ** 52, return: 2 ** 52 + 1 };
 
 /** Takes backups and checks the consistency guarantees of each (R25). */
 export class BackupChecker {
-  readonly #options: BackupCheckerOptions;
+  readonly #options: ClientOptions;
   readonly #taken: BackupRecord[] = [];
 
-  constructor(options: BackupCheckerOptions) {
+  constructor(options: ClientOptions) {
     this.#options = options;
   }
 
@@ -77,20 +72,19 @@ export class BackupChecker {
   /** Describes the first inconsistent backup, if any. Call it after all operations have ended. */
   check(): string | undefined {
     const { workload } = this.#options;
-    for (const backup of this.#taken) {
+    return firstProblem(this.#taken, (backup) => {
       const { contents, begun, taken } = backup;
       const reads = workload.keys.map((key) => {
         const output = { done: true, content: contents.get(key)?.content };
         return { client: "the cut", key, input: { kind: "read" }, output, outcome: "applied", ...last } as const;
       });
       const before = historyBefore(workload.history, { begun: begun.keys, taken: taken.keys });
-      const problem =
+      return (
         checkSnapshotHistory(keyModel([...workload.history, ...reads]), [...before, ...reads]) ??
         findCausalityViolation(contents, workload.observedRevisions) ??
-        this.#checkAccounts(backup);
-      if (problem !== undefined) return problem;
-    }
-    return undefined;
+        this.#checkAccounts(backup)
+      );
+    });
   }
 
   #checkAccounts({ contents, tags, endedBankOperations, begun, taken }: BackupRecord): string | undefined {
@@ -98,16 +92,13 @@ export class BackupChecker {
     // A backup may contain an operation that is rejected later, but not one that was rejected before it began (R16).
     const possible = bank.history.filter(({ outcome }, at) => outcome !== "not-applied" || at >= endedBankOperations);
     const transfers = historyBefore(possible, { begun: begun.bank, taken: taken.bank });
-    const accountTags: (string | undefined)[] = [];
-    const amounts = bank.balancesFrom((key) => {
-      accountTags.push(tags.get(key));
-      return contents.get(key)?.content;
-    });
+    const accountTags = accounts.map((key) => tags.get(key));
+    const amounts = accounts.map((key) => Number(contents.get(key)?.content ?? 0));
     const sum = { client: "the cut", input: { kind: "sum" }, output: amounts, outcome: "applied", ...last } as const;
     return (
       findWrongTotal(transfers, amounts) ??
       findMissingWrite(transfers, accountTags) ??
-      checkSnapshotHistory(bankModel(bank.size), [...transfers, sum])
+      checkSnapshotHistory(bankModel(accounts.length), [...transfers, sum])
     );
   }
 

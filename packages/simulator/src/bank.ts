@@ -6,6 +6,7 @@ import type { Stream } from "./random.ts";
 import { readSnapshot } from "./snapshot-reader.ts";
 import { bytesOf, textOf } from "./text.ts";
 import { type BankInput, type BankOutput, accountIndexesOf, balancesAfter } from "./watching/bank-model.ts";
+import type { Workload } from "./workload.ts";
 import type { SimNode } from "./world/node.ts";
 
 /** There are few accounts, so that transactions conflict. */
@@ -28,38 +29,30 @@ interface CallOptions {
   readonly progress: { hasRun: boolean };
 }
 
+/** Options for an actor that uses or checks the clients of a run. */
+export interface ClientOptions extends ActorOptions {
+  readonly workload: Workload;
+  readonly bank: Bank;
+}
+
 /** Clients that move money between accounts, using both transactions and single-key operations (R23). */
 export class Bank {
   readonly history: Operation<BankInput, BankOutput>[] = [];
+  /** The number of operations in flight. */
+  inFlight = 0;
   readonly #options: ActorOptions;
   readonly #revisions = new RevisionChecker();
   #timestamp = 0;
   #remaining: number;
-  #inFlight = 0;
 
   constructor(options: ActorOptions) {
     this.#options = options;
     this.#remaining = options.plan.transfers;
   }
 
-  /** How many accounts there are. */
-  get size(): number {
-    return accounts.length;
-  }
-
   /** Returns a logical timestamp that is later than all calls and returns so far, and earlier than all future ones. */
   nextTimestamp(): number {
     return this.#timestamp++;
-  }
-
-  /** Returns the balances of all accounts, given the content of their keys. */
-  balancesFrom(contentOf: (key: string) => string | undefined): BankOutput {
-    return accounts.map((key) => Number(contentOf(key) ?? 0));
-  }
-
-  /** The number of operations in flight. */
-  get inFlight(): number {
-    return this.#inFlight;
   }
 
   /** Runs the operations that the plan specifies, and resolves when all have ended. */
@@ -151,7 +144,7 @@ export class Bank {
   ): Promise<BankOutput | undefined> {
     const { cluster, trace, watch, time } = this.#options;
     const call = this.#timestamp++;
-    this.#inFlight++;
+    this.inFlight++;
     trace.note("call", client, call, () => `#${call} ${node.name} bank: ${JSON.stringify(input)}`);
     const delay = delayMs === undefined ? undefined : () => time.sleep(delayMs);
     const onRevision = (report: RevisionReport) => this.#checkRevision(report);
@@ -167,7 +160,7 @@ export class Bank {
         }),
       )
       .catch(outcomeOf);
-    this.#inFlight--;
+    this.inFlight--;
     trace.note("return", client, call, () => `#${call} bank: ${String(result)}`);
     if (typeof result === "string") {
       // An operation whose function never ran has no effect. Each unknown outcome doubles the checker's search.
@@ -281,12 +274,9 @@ class RevisionChecker {
   /** Records a report, and describes the contradiction if there is one. */
   add({ key, write, revision, version }: RevisionReport): string | undefined {
     const reported = `revision ${revision} and version ${version}`;
-    const earlier = this.#byWrite.get(`${key} ${write}`) ?? reported;
+    const earlier = this.#byWrite.getOrInsert(`${key} ${write}`, reported);
     if (earlier !== reported) return `write ${write} to ${key} was reported with ${earlier}, and with ${reported}`;
-    const other = this.#byRevision.get(`${key} ${revision}`) ?? write;
-    if (other !== write) return `revision ${revision} of ${key} names the writes ${other} and ${write}`;
-    this.#byWrite.set(`${key} ${write}`, reported);
-    this.#byRevision.set(`${key} ${revision}`, write);
-    return undefined;
+    const other = this.#byRevision.getOrInsert(`${key} ${revision}`, write);
+    return other === write ? undefined : `revision ${revision} of ${key} names the writes ${other} and ${write}`;
   }
 }

@@ -1,14 +1,10 @@
 import { type Configuration, membersOf } from "@quorate/membership";
-import type { Bank } from "./bank.ts";
-import { type ActorOptions, describeFailure, limitsOf, reconfigure } from "./cluster.ts";
+import type { ClientOptions } from "./bank.ts";
+import { describeFailure, limitsOf, reconfigure } from "./cluster.ts";
 import { waitForQuietCluster } from "./liveness.ts";
 import type { Stream } from "./random.ts";
 import type { BankInput } from "./watching/bank-model.ts";
 import type { SimNode } from "./world/node.ts";
-
-export interface ContentionOptions extends ActorOptions {
-  readonly bank: Bank;
-}
 
 /**
  * The time limits, in round trips of the longest link. A membership change also gets time for each page of keys, and
@@ -30,14 +26,14 @@ type OperationName = keyof typeof operations;
  * competes for the same keys, every operation through every voter, and a membership change, must succeed in time.
  */
 export class Contention {
-  readonly #options: ContentionOptions;
+  readonly #options: ClientOptions;
   /** The one-way delay that is added to the longest link. Its round trip must stay below the round timeout. */
   readonly #distanceMs: number;
   /** The longest round trip, including one sync. */
   readonly #roundTripMs: number;
   #isOver = false;
 
-  constructor(options: ContentionOptions) {
+  constructor(options: ClientOptions) {
     this.#options = options;
     const { roundMs, timeScale, delayMs, latencyMs, syncMs } = options.plan;
     this.#distanceMs = Math.floor(Math.min(roundMs / 6, 20 * timeScale));

@@ -1,16 +1,11 @@
-import type { Configuration, Member } from "@quorate/membership";
+import { type Configuration, type Member, votersOf } from "@quorate/membership";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "@quorate/replica/internal";
 import { type Ballot, type Register, zeroBallot } from "@quorate/synod";
-import { type Bank, accounts } from "./bank.ts";
-import type { ActorOptions } from "./cluster.ts";
-import { memberListsOf } from "./invariants/layout.ts";
+import { type ClientOptions, accounts } from "./bank.ts";
 import { imageProposer, imageTransaction, imageUpdate } from "./invariants/writes-wait-for-level.ts";
 import { bytesOf } from "./text.ts";
-import type { Workload } from "./workload.ts";
 
-export interface DiskImageOptions extends ActorOptions {
-  readonly workload: Workload;
-  readonly bank: Bank;
+export interface DiskImageOptions extends ClientOptions {
   /** The stable configuration in which the values were proposed. */
   readonly origin: Configuration;
   /** The stable configuration whose voters store them: `origin`, or the result of a membership change since. */
@@ -120,8 +115,4 @@ export class DiskImage {
   #store({ node }: Member, key: string, register: Register): void {
     this.#options.cluster.node(node).disk.preload(key, register);
   }
-}
-
-function votersOf(configuration: Configuration): readonly Member[] {
-  return memberListsOf(configuration).flatMap((members) => members.filter(({ role }) => role === undefined));
 }

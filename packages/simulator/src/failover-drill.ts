@@ -1,14 +1,9 @@
 import { type Member, membersOf } from "@quorate/membership";
 import { canFailOver } from "@quorate/membership/internal";
-import type { ActorOptions } from "./cluster.ts";
+import type { ClientOptions } from "./bank.ts";
 import { waitForQuietCluster, waitForStableCluster } from "./liveness.ts";
-import type { Workload } from "./workload.ts";
 import { copyImage } from "./world/disk.ts";
 import type { SimNode } from "./world/node.ts";
-
-export interface FailoverDrillOptions extends ActorOptions {
-  readonly workload: Workload;
-}
 
 /** The failures of one node or link that two voters and a witness must survive. */
 const failures = [
@@ -32,17 +27,16 @@ const client = "drill";
  * a time limit (W8, W9). The reads that follow on every node are part of the history, so a stale one is detected (W4).
  */
 export class FailoverDrill {
-  readonly #options: FailoverDrillOptions;
+  readonly #options: ClientOptions;
   #writes = 0;
 
-  constructor(options: FailoverDrillOptions) {
+  constructor(options: ClientOptions) {
     this.#options = options;
   }
 
-  /** Runs the plan's drills. Resolves with false if there were none, or the cluster has another layout. */
+  /** Runs the plan's drills. Resolves with false if the cluster has another layout. */
   async run(): Promise<boolean> {
     const { plan, stream } = this.#options;
-    if (plan.drills === 0) return false;
     const members = await this.#waitForHealthyMembers();
     if (members === undefined) return false;
     for (let remaining = plan.drills; remaining > 0; remaining--) await this.#failAndRecover(members);
@@ -179,6 +173,6 @@ export class FailoverDrill {
  * The time limit for the start of the first successful write. The failover timeout is one round timeout; the rest allows
  * for the rounds on the configuration register and their retries.
  */
-function resumeLimitMs(plan: ActorOptions["plan"]): number {
+function resumeLimitMs(plan: ClientOptions["plan"]): number {
   return 3 * plan.roundMs + 300 * plan.timeScale;
 }

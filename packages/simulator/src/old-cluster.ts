@@ -1,6 +1,7 @@
 import { type Configuration, membersOf, oldestServedLevel } from "@quorate/membership";
+import type { ClientOptions } from "./bank.ts";
 import { type ActorOptions, reconfigure } from "./cluster.ts";
-import { DiskImage, type DiskImageOptions } from "./disk-image.ts";
+import { DiskImage } from "./disk-image.ts";
 import { waitForStableCluster } from "./liveness.ts";
 import type { Plan } from "./plan.ts";
 import { ProcessDied, type SimNode } from "./world/node.ts";
@@ -17,7 +18,7 @@ export function startsOutdated({ upgrades, firstLevel }: Plan): boolean {
  * Turns a new cluster whose raise is held into one that was stopped with data below format level 7, and schedules its
  * restart. It may have replaced a voter before, or have stopped in the joint configuration of that change.
  */
-export async function restartAsOldCluster(options: Omit<DiskImageOptions, "origin" | "current">): Promise<void> {
+export async function restartAsOldCluster(options: ClientOptions): Promise<void> {
   const { cluster, stream, watch } = options;
   const voters = await waitForStableCluster(options);
   const origin = watch.witness.latest as Configuration;

@@ -1,5 +1,3 @@
-import { type StepName, stepNames } from "@quorate/membership";
-import { upgradeStepNames } from "@quorate/membership/internal";
 import type { ReplicaEvent } from "@quorate/replica";
 import type { Situation } from "./watching/situations.ts";
 import type { Trace } from "./trace.ts";
@@ -28,27 +26,23 @@ export function traceReplicaEvent(
     }
     case "conflict":
       trace.note("conflict", node.name, event.highest.counter, () => event.phase);
-      watch.reach(event.phase === "prepare" ? "a prepare met a higher promise" : "an accept met a higher promise");
-      return;
+      return watch.reach(
+        event.phase === "prepare" ? "a prepare met a higher promise" : "an accept met a higher promise",
+      );
     case "adopted":
-      trace.note("adopted", node.name, event.epoch, () => `epoch ${event.epoch}${event.joint ? ", joint" : ""}`);
-      return;
+      return trace.note("adopted", node.name, event.epoch, () => `epoch ${event.epoch}${event.joint ? ", joint" : ""}`);
     case "retired":
       trace.note("retired", node.name, 0, () => event.reason);
-      watch.reach(event.reason === "removed" ? "a member was removed" : "a joiner was refused");
-      return;
+      return watch.reach(event.reason === "removed" ? "a member was removed" : "a joiner was refused");
     case "change":
       trace.note("change", node.name, event.detail.length, () => event.detail);
       return recordChangeCoverage(event.detail, watch);
     case "fatal":
-      trace.note("fatal", node.name, 0, () => event.error.message);
-      return;
+      return trace.note("fatal", node.name, 0, () => event.error.message);
     case "absurd-counter":
-      trace.note("absurd-counter", node.name, event.counter, () => String(event.counter));
-      return;
+      return trace.note("absurd-counter", node.name, event.counter, () => String(event.counter));
     case "unfit-link":
-      trace.note("unfit-link", node.name, event.epoch, () => event.detail);
-      return;
+      return trace.note("unfit-link", node.name, event.epoch, () => event.detail);
     default:
   }
 }
@@ -60,7 +54,6 @@ const forwardOutcomeSituations = {
 } as const;
 
 function recordChangeCoverage(detail: string, watch: { reach(situation: Situation): void }): void {
-  if ([...stepNames, ...upgradeStepNames].includes(detail as StepName)) return;
   if (detail.startsWith("abandoning the backup snapshot")) watch.reach("a cut was given up");
   if (detail.startsWith("taking over")) watch.reach("a watcher took a change over");
   if (detail.startsWith("finished the membership change")) watch.reach("a watcher finished a change");

@@ -4,9 +4,9 @@ import type { Outcome } from "@quorate/replica";
 import { swapAddresses } from "./address-swaps.ts";
 import { Administrator } from "./administrator.ts";
 import { BackupChecker } from "./backup-checker.ts";
-import { Bank } from "./bank.ts";
+import { Bank, type ClientOptions, accounts } from "./bank.ts";
 import { bootstrapCluster, bootstrapMsMax } from "./bootstrap.ts";
-import { type ActorOptions, actorOptionsFor, createRun } from "./cluster.ts";
+import { actorOptionsFor, createRun } from "./cluster.ts";
 import { Contention } from "./contention.ts";
 import { FailoverDrill } from "./failover-drill.ts";
 import { Isolation } from "./isolation.ts";
@@ -120,27 +120,22 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<S
 }
 
 class SeedRun {
-  readonly #options: ActorOptions;
-  readonly #workload: Workload;
-  readonly #bank: Bank;
+  readonly #options: ClientOptions;
   readonly #backupChecker: BackupChecker;
   readonly #administrators: readonly Administrator[];
   readonly #watchCheckers: readonly WatchChecker[];
   readonly #faultInjector: FaultInjector;
   readonly #isolation: Isolation;
   readonly #large: LargeTransactions;
-  readonly #drill: FailoverDrill;
   readonly #keepsTrace: boolean;
   #timeline: string | undefined;
 
   constructor(plan: Plan, { traceEvents = 0, settle }: RunOptions) {
     this.#keepsTrace = traceEvents > 0;
     const run = createRun(plan, streamOf(plan.seed).fork(`run ${plan.variant}`), { settle, traceEvents });
-    this.#options = run;
     const workload = new Workload(actorOptionsFor(run, "clients"));
-    this.#workload = workload;
-    this.#bank = new Bank(actorOptionsFor(run, "bank"));
-    this.#backupChecker = new BackupChecker({ ...actorOptionsFor(run, "archivist"), workload, bank: this.#bank });
+    this.#options = { ...run, workload, bank: new Bank(actorOptionsFor(run, "bank")) };
+    this.#backupChecker = new BackupChecker(this.#optionsFor("archivist"));
     this.#administrators = Array.from(
       { length: plan.administrators },
       (_, index) => new Administrator(actorOptionsFor(run, `administrator ${index}`)),
@@ -155,37 +150,42 @@ class SeedRun {
     this.#faultInjector = new FaultInjector({ ...actorOptionsFor(run, "storm"), asked });
     this.#isolation = new Isolation(actorOptionsFor(run, "isolation"));
     this.#large = new LargeTransactions(actorOptionsFor(run, "large transactions"));
-    this.#drill = new FailoverDrill({ ...actorOptionsFor(run, "drill"), workload });
   }
 
   async execute(): Promise<SeedResult> {
-    const options = this.#options;
-    const { calmAtMs, drills, contention, timeScale } = options.plan;
+    const { calmAtMs, drills, contention, addressMistakes, secondCluster, timeScale } = this.#options.plan;
     const limitMs = recoveryMsMax * timeScale;
-    const { addressMistakes, secondCluster } = options.plan;
+    const run = (name: string, msMax: number, script: (options: ClientOptions) => Promise<void>) =>
+      runPhase(this.#options, name, msMax, () => script(this.#optionsFor(name)));
+    // A phase that resolves with false has not touched the cluster.
+    const runAndCheck = (name: string, msMax: number, script: (options: ClientOptions) => Promise<unknown>) =>
+      run(name, msMax, async (options) => {
+        if ((await script(options)) !== false) await this.#checkLiveness();
+      });
     const isDone =
-      (await runPhase(options, "birth", bootstrapMsMax * timeScale, () => this.#runBootstrap())) &&
-      (await runPhase(options, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
-      (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills()))) &&
-      (!contention || (await runPhase(options, "contention", 2 * limitMs, () => this.#runContention()))) &&
-      (!this.#hasTransfer || (await runPhase(options, "transfer", 2 * limitMs, () => this.#runTransfer()))) &&
-      (!addressMistakes || (await runPhase(options, "addresses", 3 * limitMs, () => this.#runAddressSwaps()))) &&
-      (!secondCluster ||
-        (await runPhase(options, "second cluster", limitMs, () =>
-          foundSecondCluster(actorOptionsFor(options, "second cluster")),
-        )));
+      (await run("birth", bootstrapMsMax * timeScale, (options) => this.#runBootstrap(options))) &&
+      (await run("safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
+      (drills === 0 || (await runAndCheck("drill", (drills + 2) * limitMs, (own) => new FailoverDrill(own).run()))) &&
+      (!contention || (await runAndCheck("contention", 2 * limitMs, (own) => new Contention(own).run()))) &&
+      (!this.#hasTransfer || (await runAndCheck("transfer", 2 * limitMs, (own) => new TransferDrill(own).run()))) &&
+      (!addressMistakes || (await runAndCheck("addresses", 3 * limitMs, swapAddresses))) &&
+      (!secondCluster || (await run("second cluster", limitMs, foundSecondCluster)));
     if (isDone) this.#checkHistories();
     return this.#buildResult();
   }
 
-  async #runBootstrap(): Promise<void> {
-    const { plan, cluster } = this.#options;
-    const old = { ...actorOptionsFor(this.#options, "old cluster"), workload: this.#workload, bank: this.#bank };
+  #optionsFor(name: string): ClientOptions {
+    return { ...this.#options, ...actorOptionsFor(this.#options, name) };
+  }
+
+  async #runBootstrap(options: ClientOptions): Promise<void> {
+    const { plan, cluster } = options;
+    const old = this.#optionsFor("old cluster");
     const hasList = plan.birth === "form-with";
     // Otherwise the raise competes with the commit of the initial member list.
     cluster.isRaiseHeld = startsOutdated(plan) && (!hasList || old.stream.chance(0.6));
     const bootstrap = plan.addressMistakes && hasList ? bootstrapWithMistakes : bootstrapCluster;
-    await bootstrap(actorOptionsFor(this.#options, "birth"));
+    await bootstrap(options);
     if (cluster.isRaiseHeld) await restartAsOldCluster(old);
   }
 
@@ -193,14 +193,14 @@ class SeedRun {
    * Runs all actors under fault injection, then stops the faults. Pending work must then finish within a time limit.
    */
   async #runFaultPhase(): Promise<void> {
-    const { plan, time, trace, watch } = this.#options;
+    const { plan, time, trace, watch, workload, bank } = this.#options;
     this.#faultInjector.start();
     this.#isolation.start();
     for (const checker of this.#watchCheckers) void checker.run();
     let isOver = false;
     const pending = [
-      this.#workload.run(),
-      this.#bank.run(),
+      workload.run(),
+      bank.run(),
       this.#large.run(),
       this.#backupChecker.run(() => isOver),
       ...this.#administrators.map((each) => each.run(() => isOver)),
@@ -213,21 +213,12 @@ class SeedRun {
     trace.note("calm", "storm", 0, () => "fault injection stopped");
     const limitMs = recoveryMsMax * plan.timeScale;
     const cancelTimeout = time.after(limitMs, () => {
-      const waiting = `${this.#workload.inFlight + this.#bank.inFlight} operations are pending, ${this.#workload.remaining} have not started`;
+      const waiting = `${workload.inFlight + bank.inFlight} operations are pending, ${workload.remaining} have not started`;
       watch.reportViolation("everything pending ends", "liveness", `${limitMs} ms after the last fault: ${waiting}`);
     });
     await done;
     await this.#checkLiveness();
     cancelTimeout();
-  }
-
-  async #runDrills(): Promise<void> {
-    if (await this.#drill.run()) await this.#checkLiveness();
-  }
-
-  async #runContention(): Promise<void> {
-    const contention = new Contention({ ...actorOptionsFor(this.#options, "contention"), bank: this.#bank });
-    if (await contention.run()) await this.#checkLiveness();
   }
 
   /** The limits of a transfer assume the timeouts of a server, and no member that is lost. */
@@ -236,25 +227,14 @@ class SeedRun {
     return transfer !== "none" && bytesPerMs > 0 && roundMs >= 1_000 && changes === 0 && !witness;
   }
 
-  async #runTransfer(): Promise<void> {
-    await new TransferDrill(actorOptionsFor(this.#options, "transfer")).run();
-    await this.#checkLiveness();
-  }
-
-  async #runAddressSwaps(): Promise<void> {
-    await swapAddresses(actorOptionsFor(this.#options, "addresses"));
-    await this.#checkLiveness();
-  }
-
   #checkLiveness(): Promise<void> {
-    const clients = { workload: this.#workload, bank: this.#bank, large: this.#large };
-    return checkLiveness({ ...this.#options, ...clients, watchCheckers: this.#watchCheckers });
+    return checkLiveness({ ...this.#options, large: this.#large, watchCheckers: this.#watchCheckers });
   }
 
   #checkHistories(): void {
-    const { watch } = this.#options;
-    const ofKeys = checkKeyHistory(this.#workload.history);
-    const failure = ofKeys ?? checkAgainstModel(bankModel(this.#bank.size), this.#bank.history);
+    const { watch, workload, bank } = this.#options;
+    const ofKeys = checkKeyHistory(workload.history);
+    const failure = ofKeys ?? checkAgainstModel(bankModel(accounts.length), bank.history);
     if (failure === undefined) {
       const backupProblem = this.#backupChecker.check();
       if (backupProblem !== undefined)
@@ -268,7 +248,7 @@ class SeedRun {
   }
 
   #buildResult(): SeedResult {
-    const { plan, time, trace, watch } = this.#options;
+    const { plan, time, trace, watch, workload } = this.#options;
     const { links } = watch.witness;
     const abortFlags = [...links.values()].flatMap(({ configuration }) => {
       const before = links.get(configuration.epoch - 1)?.configuration;
@@ -282,7 +262,7 @@ class SeedRun {
       hash: trace.hash,
       virtualMs: time.nowMs,
       events: time.events,
-      operations: this.#workload.counts,
+      operations: workload.counts,
       faults: Object.fromEntries(watch.faults),
       reconfigurations: { completed: abortFlags.length - aborted, aborted },
       situations: [...watch.situations],

@@ -1,4 +1,4 @@
-import { type Plan, type TimedFaults, noFaults } from "./plan.ts";
+import type { Plan } from "./plan.ts";
 import { type SeedResult, runSeed } from "./run-seed.ts";
 
 /** The result of {@link shrink}: a reduced plan that violates the same invariant, and the number of runs it took. */
@@ -21,13 +21,14 @@ export async function shrink(
   const { violation } = failed;
   if (violation === undefined)
     throw new TypeError(`shrink requires a failed run, but seed ${failed.seed} has no violation`);
+  const all = [...faultReductions(failed.plan, "faults"), ...faultReductions(failed.plan, "storm"), ...reductions];
   let result = failed;
   let runs = 0;
   for (let isSmaller = true; isSmaller;) {
     isSmaller = false;
-    for (const reduce of reductions) {
+    for (const reduce of all) {
       const plan = reduce(result.plan, result);
-      if (plan === undefined || JSON.stringify(plan) === JSON.stringify(result.plan)) continue;
+      if (JSON.stringify(plan) === JSON.stringify(result.plan)) continue;
       for (const variant of [plan.variant, 1, 2, 3]) {
         if (runs >= runsMax) return { plan: result.plan, result, runs };
         runs++;
@@ -57,24 +58,9 @@ export function differenceOf(drawn: Plan, plan: Plan): Partial<Record<keyof Plan
   return difference;
 }
 
-type Reduction = (plan: Plan, result: SeedResult) => Plan | undefined;
-
-const timedFaultKinds: readonly (keyof TimedFaults)[] = [
-  "crash",
-  "pause",
-  "cut",
-  "partition",
-  "slowLink",
-  "wipe",
-  "olderDisk",
-  "tornBatch",
-  "corruption",
-  "misdirection",
-];
+type Reduction = (plan: Plan, result: SeedResult) => Plan;
 
 const reductions: readonly Reduction[] = [
-  ...Object.keys(noFaults).map((kind) => withoutFault("faults", kind)),
-  ...timedFaultKinds.map((kind) => withoutFault("storm", kind)),
   (plan) => ({ ...plan, forwarding: false }),
   (plan) => ({ ...plan, lists: 0 }),
   (plan) => ({ ...plan, watches: 0 }),
@@ -104,6 +90,8 @@ const reductions: readonly Reduction[] = [
   (plan) => ({ ...plan, calmAtMs: Math.floor(plan.calmAtMs / 2) }),
 ];
 
-function withoutFault(group: "faults" | "storm", kind: string): Reduction {
-  return (plan) => ({ ...plan, [group]: { ...plan[group], [kind]: 0 } });
+/** Returns a reduction for each fault of a group. Healing is not a fault. */
+function faultReductions(failed: Plan, group: "faults" | "storm"): readonly Reduction[] {
+  const kinds = Object.keys(failed[group]).filter((kind) => kind !== "heal");
+  return kinds.map((kind) => (plan) => ({ ...plan, [group]: { ...plan[group], [kind]: 0 } }));
 }

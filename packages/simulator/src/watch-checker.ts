@@ -43,10 +43,10 @@ export class WatchChecker {
 
   /** Watches indefinitely. The run does not wait for this promise. */
   async run(): Promise<void> {
-    const { stream, time } = this.#options;
+    const { cluster, stream, time } = this.#options;
     for (let turn = 0; ; turn++) {
-      const node = this.#pickNode(stream);
-      if (node !== undefined) await this.#watchOnNode(node, stream.fork(`turn ${turn}`));
+      const eligible = cluster.nodes.filter((node) => node.isUp && !node.isStray);
+      if (eligible.length > 0) await this.#watchOnNode(stream.pick(eligible), stream.fork(`turn ${turn}`));
       await time.sleep(pauseMs);
     }
   }
@@ -63,11 +63,6 @@ export class WatchChecker {
         return `${this.#options.name} last received ${received ?? "nothing"} for ${key}, but the key is ${stored ?? "absent"}`;
     }
     return undefined;
-  }
-
-  #pickNode(stream: Stream): SimNode | undefined {
-    const eligible = this.#options.cluster.nodes.filter((node) => node.isUp && !node.isStray);
-    return eligible.length === 0 ? undefined : stream.pick(eligible);
   }
 
   async #watchOnNode(node: SimNode, stream: Stream): Promise<void> {

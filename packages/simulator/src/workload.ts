@@ -18,35 +18,27 @@ export class Workload {
   readonly keys: readonly string[];
   /** The operation results that included a revision, for the causality check of backups. */
   readonly observedRevisions: ObservedRevision[] = [];
+  /** The number of operations in flight. */
+  inFlight = 0;
+  /** The number of operations that have not started. */
+  remaining: number;
   readonly #options: ActorOptions;
   readonly #newest = new Map<string, string>();
   readonly #deleted = new Set<string>();
   readonly #known = new Map<string, KeyState>();
   #timestamp = 0;
   #tags = 0;
-  #remaining: number;
-  #inFlight = 0;
 
   constructor(options: ActorOptions) {
     this.#options = options;
     const { keys, counters, operations } = options.plan;
     this.keys = Array.from({ length: keys }, (_, index) => (index < counters ? `counter-${index}` : `key-${index}`));
-    this.#remaining = operations;
+    this.remaining = operations;
   }
 
   /** A logical timestamp after all calls and returns so far, and before all later ones. */
   nextTimestamp(): number {
     return this.#timestamp++;
-  }
-
-  /** The number of operations in flight. */
-  get inFlight(): number {
-    return this.#inFlight;
-  }
-
-  /** The number of operations that have not started. */
-  get remaining(): number {
-    return this.#remaining;
   }
 
   /** Runs the plan's operations, and resolves when all have ended. */
@@ -68,11 +60,11 @@ export class Workload {
     const client = `client ${index}`;
     // A separate random stream keeps runs without listings unchanged.
     const lists = stream.fork("lists");
-    while (this.#remaining > 0) {
+    while (this.remaining > 0) {
       if (plan.lists > 0 && lists.chance(plan.lists)) {
         await this.#listKeys(client, await this.#pickNode(lists, "key-0"), lists);
       }
-      this.#remaining--;
+      this.remaining--;
       const key = stream.pick(this.keys);
       const node = await this.#pickNode(stream, key);
       const known = this.#known.get(`${client} ${key}`);
@@ -172,12 +164,12 @@ export class Workload {
     const { cluster, plan, trace, watch } = this.#options;
     const call = this.#timestamp++;
     const since = this.#newest.get(key);
-    this.#inFlight++;
+    this.inFlight++;
     trace.note("call", client, call, () => `#${call} ${node.name} ${key}: ${describeInput(input)}`);
     const result = await cluster
       .call(node, (replica, nowMs) => runOperation(replica, key, input, revision, nowMs + timeoutMs))
       .catch((error: unknown) => this.#outcomeOf(error));
-    this.#inFlight--;
+    this.inFlight--;
     const outcome = typeof result === "string" ? result : "applied";
     this.counts[outcome]++;
     if (typeof result === "string") {
