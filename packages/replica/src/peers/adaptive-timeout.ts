@@ -41,6 +41,11 @@ export class AdaptiveTimeout {
     return Math.min(this.longestMs, Math.max(this.roundMs, latencyFactor * this.#typicalMs));
   }
 
+  /** The round timeout plus the allowance for slow phases. Unlike the phase timeout, it has no upper bound. */
+  get patienceMs(): number {
+    return this.roundMs + latencyFactor * this.#typicalMs;
+  }
+
   /** The upper bound of the phase timeout. */
   get longestMs(): number {
     return timeoutFactorMax * this.roundMs;

@@ -146,6 +146,11 @@ export class Phases {
     return this.#timeouts.latencyMs;
   }
 
+  /** A time in which even a slow phase ends. */
+  get patienceMs(): number {
+    return this.#timeouts.patienceMs;
+  }
+
   /** A time in which healthy members reply. */
   get replyMs(): number {
     return this.#timeouts.conflictMs;

@@ -22,7 +22,7 @@ import { type ActiveKey, contentionOf } from "./active-key.ts";
 import type { Promised } from "./key-promises.ts";
 import { type RoundEnd, reportFailure } from "./round-end.ts";
 
-export interface RoundWorkOptions extends SlowChangeOptions, Pick<Dependencies, "observe" | "roundMs" | "phaseMs"> {
+export interface RoundWorkOptions extends SlowChangeOptions, Pick<Dependencies, "observe" | "phases"> {
   readonly settlement: Settlement;
   readonly received: ReceivedBatches;
   readonly forwarding: Pick<KeyForwarding, "expectResult" | "recordLocalWrite">;
@@ -178,11 +178,10 @@ function needsConfirmation({ change }: Operation): boolean {
 }
 
 /** Resolves with whether the changes were confirmed in the time of a phase. After that, the promise may be stale. */
-async function confirmAll(options: RoundWorkOptions, operations: readonly Operation[]): Promise<boolean> {
-  const { clock, roundMs, phaseMs } = options;
+async function confirmAll({ clock, phases }: RoundWorkOptions, operations: readonly Operation[]): Promise<boolean> {
   const startedAt = clock.now();
   await Promise.all(operations.flatMap(({ change }) => change.confirm?.() ?? []));
-  return clock.now() - startedAt <= roundMs + 4 * phaseMs();
+  return clock.now() - startedAt <= phases.patienceMs;
 }
 
 interface SlowChangeOptions extends Pick<Dependencies, "clock" | "delays" | "host" | "process"> {
