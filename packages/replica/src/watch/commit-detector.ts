@@ -102,13 +102,8 @@ export class CommitDetector {
     if (ballot.epoch > currentConfiguration.dataQuorumContext().context.epoch) return;
     if (!isUnseen(key, ballot) || !ballots.observeBallot(ballot)) return;
     const unresolved = this.#trackKey(key, clock.now() + timeoutMs);
-    const order = compareBallots(ballot, unresolved.ballot);
-    if (order < 0) return;
-    if (order > 0) {
-      unresolved.ballot = ballot;
-      unresolved.stores = [];
-      unresolved.isInDoubt = false;
-    }
+    if (compareBallots(ballot, unresolved.ballot) < 0) return;
+    if (raiseBallot(unresolved, ballot)) unresolved.isInDoubt = false;
     if (!unresolved.stores.includes(store)) unresolved.stores.push(store);
     this.#learnIfChosen(key, unresolved);
   }
@@ -116,10 +111,7 @@ export class CommitDetector {
   /** Schedules a read of a key regardless of reports. `ballot` is the highest one seen on any store. */
   read(key: string, ballot: Ballot = zeroBallot): void {
     const unresolved = this.#trackKey(key, 0);
-    if (compareBallots(ballot, unresolved.ballot) > 0) {
-      unresolved.ballot = ballot;
-      unresolved.stores = [];
-    }
+    raiseBallot(unresolved, ballot);
     unresolved.dueMs = 0;
     this.#due.add(key);
     this.#startDueReads();
@@ -249,10 +241,7 @@ export class CommitDetector {
     unresolved.isReading = false;
     const isLearned = chosen !== undefined && learn(key, chosen, requestedAt);
     // Reports of an earlier ballot must not resolve a key that is locked at this one.
-    if (isLearned && isLocked(chosen.content) && compareBallots(chosen.accepted, unresolved.ballot) > 0) {
-      unresolved.ballot = chosen.accepted;
-      unresolved.stores = [];
-    }
+    if (isLearned && isLocked(chosen.content)) raiseBallot(unresolved, chosen.accepted);
     if (isLearned) {
       for (const { resolve } of earlier) resolve(chosen);
       unresolved.waiting = unresolved.waiting.filter((waiter) => !earlier.has(waiter));
@@ -320,4 +309,12 @@ export class CommitDetector {
     // The value was chosen at the ballot of its revision, or at a later one.
     return { accepted: output.ballot, content: undefinedIfBlank(output) };
   }
+}
+
+/** Replaces a key's ballot and drops its reports, if `ballot` is higher. Returns whether it is. */
+function raiseBallot(unresolved: UnresolvedKey, ballot: Ballot): boolean {
+  if (compareBallots(ballot, unresolved.ballot) <= 0) return false;
+  unresolved.ballot = ballot;
+  unresolved.stores = [];
+  return true;
 }
