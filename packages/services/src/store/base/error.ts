@@ -56,20 +56,21 @@ export function toServiceError(
   report: (id: string, error: unknown) => void,
 ): ServiceError {
   if (error instanceof ServiceError) return error;
-  if (error instanceof OperationError) {
-    const known = new ServiceError(error.reason, error.message, error.metadata, error.outcome);
-    if (error.reason !== "INTERNAL") return known;
-  }
+  if (isExpected(error)) return new ServiceError(error.reason, error.message, error.metadata, error.outcome);
   const id = randomUuid(random);
   report(id, error);
   const message = `internal error ${id}; search the node's log for this id`;
   return new ServiceError("INTERNAL", message, { errorId: id }, "unknown");
 }
 
+/** Whether an error can be shown to the caller, and states its outcome. */
+export function isExpected(error: unknown): error is ServiceError | OperationError {
+  return error instanceof ServiceError || (error instanceof OperationError && error.reason !== "INTERNAL");
+}
+
 /** Corrects the error of a later step of a request whose earlier steps may have written (R16). */
 export function withUnknownOutcome(error: unknown): unknown {
-  const isKnown = error instanceof ServiceError || (error instanceof OperationError && error.reason !== "INTERNAL");
-  return isKnown ? new ServiceError(error.reason, error.message, error.metadata, "unknown") : error;
+  return isExpected(error) ? new ServiceError(error.reason, error.message, error.metadata, "unknown") : error;
 }
 
 /** Wraps a change that may throw a ServiceError. It then writes nothing, and outputs that error. */

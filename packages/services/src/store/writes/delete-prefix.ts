@@ -4,11 +4,11 @@ import { compareKeys } from "@quorate/replica/internal";
 import { pageBytesMax } from "../admission/cost.ts";
 import { registerBytes } from "../admission/sizes.ts";
 import { phaseLatencyMs } from "../base/context.ts";
-import { ServiceError, invalidArgument } from "../base/error.ts";
+import { ServiceError, invalidArgument, isExpected } from "../base/error.ts";
 import { formatCursor, parseCursor } from "../kv/list-cursor.ts";
 import { type PageQuery, keyPrefix, listPage } from "../kv/list.ts";
 import { formatDeletionCursor, parseDeletionCursor } from "./deletion-cursor.ts";
-import { type BulkContext, type Results, isExpected, writeEach } from "./each.ts";
+import { type BulkContext, type Results, writeEach } from "./each.ts";
 
 /** Selects the keys to delete. */
 export interface PrefixDeletion {

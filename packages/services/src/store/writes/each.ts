@@ -1,6 +1,5 @@
-import { OperationError } from "@quorate/replica";
 import { phaseLatencyMs } from "../base/context.ts";
-import { ServiceError } from "../base/error.ts";
+import { isExpected } from "../base/error.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { delayLimitMs } from "../txn/priorities.ts";
 import type { DelayedWrites } from "./delayed-writes.ts";
@@ -37,9 +36,4 @@ export async function writeEach<Output>(
     outputs: results.map((result) => (result.status === "fulfilled" ? result.value : undefined)),
     failure: rejection && { error: rejection.reason, isUncertain: uncertain !== undefined },
   };
-}
-
-/** Whether an error can be shown to the caller, and states its outcome. */
-export function isExpected(error: unknown): error is ServiceError | OperationError {
-  return error instanceof ServiceError || (error instanceof OperationError && error.reason !== "INTERNAL");
 }

@@ -1,9 +1,9 @@
 import type { Change } from "@quorate/replica";
-import { ServiceError, invalidArgument } from "../base/error.ts";
+import { ServiceError, invalidArgument, isExpected } from "../base/error.ts";
 import { registerOfKey, validateAndCopyValue } from "../kv/kv.ts";
 import { ttlTag } from "../kv/ttl.ts";
 import { checkTtl, leaseNotFoundError, readLease, registerOfLease } from "../leases/lease.ts";
-import { type BulkContext, isExpected, writeEach } from "./each.ts";
+import { type BulkContext, writeEach } from "./each.ts";
 
 /** Keys to write while a lease exists. They are not attached to it. */
 export interface ImportedPage {
