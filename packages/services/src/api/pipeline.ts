@@ -48,6 +48,13 @@ interface Running {
   resume: (() => void) | undefined;
 }
 
+/** What a call runs. It is apart from {@link Running}, so that a page does not retain the input. */
+interface Work<Input, Output> {
+  readonly context: RequestContext;
+  readonly operation: Operation<Input, Output>;
+  readonly input: Input;
+}
+
 export type Page = CallPage<Running>;
 
 /** How much later than that of its page a call's deadline may be. It is taken from the grace after the deadline. */
@@ -118,8 +125,9 @@ export class Pipeline {
     const running: Running = { call, cost, hasSafeRetry, page, at, bytes: bytes ?? 0, resume: undefined };
     page.calls[at] = running;
     this.#services.inFlight.begin();
-    if (page === open) this.#run(context, operation, input, running);
-    else this.#admit(context, operation, input, running, name);
+    const work = { context, operation, input };
+    if (page === open) this.#run(work, running);
+    else this.#admit(work, running, name);
     return page;
   }
 
@@ -151,24 +159,18 @@ export class Pipeline {
   }
 
   /** Obtains the timeout and the permit of the page that a call begins. Without a lane, it needs no permit. */
-  #admit<Input, Output>(
-    context: RequestContext,
-    operation: Operation<Input, Output>,
-    input: Input,
-    running: Running,
-    lane: LaneName | undefined,
-  ): void {
+  #admit<Input, Output>(work: Work<Input, Output>, running: Running, lane: LaneName | undefined): void {
     const { deadlines, gate, clock } = this.#services;
     const { call, cost, page } = running;
     // The replica enforces deadlines itself; this catches a handler that hangs.
     const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);
     page.wait = deadlines.add(overdueAt, this.#onOverdue, page);
-    if (lane === undefined) return this.#run(context, operation, input, running);
+    if (lane === undefined) return this.#run(work, running);
     const decide = (refusal?: ServiceError): void => {
       endHold(running);
       running.bytes = permit.bytes;
       page.isRunning = refusal === undefined;
-      if (refusal === undefined) this.#run(context, operation, input, running);
+      if (refusal === undefined) this.#run(work, running);
       else this.#refuse(running, refusal);
     };
     const permit = (page.permit = new Permit(call.startBy ?? (clock.now() + call.deadline) / 2, decide, cost));
@@ -183,12 +185,8 @@ export class Pipeline {
     void Promise.resolve().then(() => this.#fail(running, refusal));
   }
 
-  #run<Input, Output>(
-    context: RequestContext,
-    operation: Operation<Input, Output>,
-    input: Input,
-    running: Running,
-  ): void {
+  #run<Input, Output>(work: Work<Input, Output>, running: Running): void {
+    const { context } = work;
     const { call } = running;
     const resolve = (output: Output): void => {
       if (!isPending(running)) return;
@@ -196,11 +194,11 @@ export class Pipeline {
       call.resolve(output as never);
     };
     const { generation } = context.code;
-    this.#runCounted(context, operation, input, running).then(resolve, (error: unknown) => {
+    this.#runCounted(work, running).then(resolve, (error: unknown) => {
       if (!isOutdated(error)) return this.#fail(running, error);
       void retryAfterReload(context, error, generation, {
         deadline: call.deadline,
-        run: () => this.#runTraced(context, operation, input, running),
+        run: () => this.#runTraced(work, running),
         resolve,
         reject: (thrown) => this.#fail(running, thrown),
       });
@@ -208,61 +206,27 @@ export class Pipeline {
   }
 
   /** An operation that blocks would keep its lane for too long, so it counts against the heap instead. */
-  #runCounted<Input, Output>(
-    context: RequestContext,
-    operation: Operation<Input, Output>,
-    input: Input,
-    running: Running,
-  ): Promise<Output> {
-    if (!operation.blocks) return this.#runTraced(context, operation, input, running);
+  #runCounted<Input, Output>(work: Work<Input, Output>, running: Running): Promise<Output> {
+    const { context, operation } = work;
+    if (!operation.blocks) return this.#runTraced(work, running);
     try {
       const { heap } = this.#services;
       const release = operation.isAdministrative
         ? heap.openSession()
         : heap.openCall(operation.lane === "control", running.cost.elements);
-      return this.#runTraced(context, operation, input, running).finally(release);
+      return this.#runTraced(work, running).finally(release);
     } catch (error) {
       return Promise.reject(toClientError(context, running.call.name, error));
     }
   }
 
-  #runTraced<Input, Output>(
-    context: RequestContext,
-    operation: Operation<Input, Output>,
-    input: Input,
-    running: Running,
-  ): Promise<Output> {
-    const { tracing } = context;
-    if (tracing === undefined) return this.#authorize(context, operation, input, running);
+  #runTraced<Input, Output>(work: Work<Input, Output>, running: Running): Promise<Output> {
+    const { tracing } = work.context;
+    if (tracing === undefined) return authorizeAndRun(work, running);
     const { name, traceparent, tracestate } = running.call;
-    return tracing.serve(name.replace(/^\//, ""), { traceparent, tracestate }, () =>
-      this.#authorize(context, operation, input, running),
-    );
-  }
-
-  #authorize<Input, Output>(
-    context: RequestContext,
-    operation: Operation<Input, Output>,
-    input: Input,
-    running: Running,
-  ): Promise<Output> {
-    const { call } = running;
-    try {
-      throwIfAbandoned(running);
-      if (call.idempotencyKey !== undefined && operation.acceptsIdempotencyKey !== true)
-        throw unsupportedKeyError(call);
-      const relayed = context.role.relays ? proxyToVoter(context, operation, input, call) : undefined;
-      if (relayed !== undefined) return relayed;
-      if (operation.isLocal?.(input) !== true) rejectStalledDisk(context);
-      const authorization = authorize(context, operation, input, call);
-      if (authorization === undefined) return runOperation(context, operation, input, call);
-      return authorization.then(() => {
-        throwIfAbandoned(running);
-        return runOperation(context, operation, input, call);
-      });
-    } catch (error) {
-      return Promise.reject(toClientError(context, call.name, error));
-    }
+    // A closure would cost an allocation in every call, even without tracing.
+    const run = (authorizeAndRun<Input, Output>).bind(undefined, work, running);
+    return tracing.serve(name.replace(/^\//, ""), { traceparent, tracestate }, run);
   }
 
   readonly #onOverdue = (page: Page): void => {
@@ -288,6 +252,28 @@ export class Pipeline {
     const hasTimedOut = error !== undefined && call.deadline <= clock.now();
     page.end(at, bytes, hasTimedOut ? "timed-out" : earlyReasons.has(error?.reason) ? undefined : "finished", clock);
     inFlight.end();
+  }
+}
+
+function authorizeAndRun<Input, Output>(
+  { context, operation, input }: Work<Input, Output>,
+  running: Running,
+): Promise<Output> {
+  const { call } = running;
+  try {
+    throwIfAbandoned(running);
+    if (call.idempotencyKey !== undefined && operation.acceptsIdempotencyKey !== true) throw unsupportedKeyError(call);
+    const relayed = context.role.relays ? proxyToVoter(context, operation, input, call) : undefined;
+    if (relayed !== undefined) return relayed;
+    if (operation.isLocal?.(input) !== true) rejectStalledDisk(context);
+    const authorization = authorize(context, operation, input, call);
+    if (authorization === undefined) return runOperation(context, operation, input, call);
+    return authorization.then(() => {
+      throwIfAbandoned(running);
+      return runOperation(context, operation, input, call);
+    });
+  } catch (error) {
+    return Promise.reject(toClientError(context, call.name, error));
   }
 }
 
