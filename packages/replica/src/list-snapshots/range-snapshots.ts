@@ -143,13 +143,9 @@ export class RangeSnapshots {
     if (confirmed !== undefined) return confirmed;
     this.#checkServing();
     range.keepFor(keptMs);
-    if (clock.now() >= deadline) throw this.#timeoutError();
+    if (clock.now() >= deadline) throw timeoutError("not-applied", hasQuorumContact(this.#options));
     const mark = formatToken({ kind: "waiting", wanted: selection.wanted });
     return { entries: [], next: query.keys.cover.from, mark, compared: query.hidesGaps ? 0 : range.compared };
-  }
-
-  #timeoutError(): OperationError {
-    return timeoutError("not-applied", hasQuorumContact(this.#options));
   }
 
   #checkServing(): void {

@@ -1,4 +1,3 @@
-import type { Member } from "@quorate/membership";
 import { Semaphore, waitForCallback } from "@quorate/primitives";
 import type { Ballot, StoreId } from "@quorate/synod";
 import { OperationError } from "../api/error.ts";
@@ -40,7 +39,7 @@ export class RemoteViews {
   /** Reads the start of a range from a list that is open on another node. */
   async scan(owner: StoreId, list: string, range: KeyRange, entriesMax: number, deadline: number): Promise<ViewPage> {
     const { clock, exchange, currentConfiguration, roundMs } = this.#options;
-    const member = this.#find(owner);
+    const member = currentConfiguration.memberOf(owner);
     if (member === undefined) throw snapshotLostError("the node that took it cannot be reached");
     const timeoutMs = Math.min(requestsMax * roundMs, deadline - clock.now());
     const response = await waitForCallback<ResponseBody>(clock, timeoutMs, (finish) => {
@@ -76,7 +75,7 @@ export class RemoteViews {
 
   #notify(owner: StoreId, list: string, end: string | undefined): void {
     const { exchange, currentConfiguration } = this.#options;
-    const member = this.#find(owner);
+    const member = currentConfiguration.memberOf(owner);
     const body = { kind: "view", list, from: "", end, entriesMax: 0 } as const;
     if (member !== undefined) exchange.notify(member, currentConfiguration.context(), body);
   }
@@ -98,10 +97,6 @@ export class RemoteViews {
         this.#waiting--;
         respond(response);
       });
-  }
-
-  #find(owner: StoreId): Member | undefined {
-    return this.#options.currentConfiguration.memberOf(owner);
   }
 }
 

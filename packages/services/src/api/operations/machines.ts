@@ -1,6 +1,6 @@
 import { replacementsOf } from "../../actors/transitions/replacement.ts";
 import { type NamedAlarm, parseTag } from "../../actors/transitions/tag.ts";
-import { machinePermission, rangePermission } from "../../store/auth/context.ts";
+import { rangePermission } from "../../store/auth/context.ts";
 import * as machines from "../../actors/instances/execute.ts";
 import { type StateEntry, listStates as listInstances } from "../../actors/instances/execute.ts";
 import { readPendingWork, type PendingWork } from "../../actors/instances/pending-work.ts";
@@ -100,9 +100,7 @@ export const listStatesWithWork: Operation<
 };
 
 export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
-  permission: ({ machine, id }) => machinePermission("read", machine, id),
-  lane: "machines",
-  cost: pendingWorkCost,
+  ...instanceRule("read", pendingWorkCost),
   async run(context, { machine, id }, { deadline }) {
     const { alarms } = await readPendingWork(context, machine, id, deadline);
     return { alarms: alarms.map(toWireAlarm) };

@@ -157,16 +157,14 @@ export class Session {
       // A large message has been admitted already.
       if (this.#requests.isEmpty || gate.isReceiving || message.length > smallBytes)
         this.#requests.add(message, clock.now(), gate);
-      else for (const { id } of decodeOnDemand(splitRequests(message))) this.#responses.add(id, this.#refusal());
+      else
+        for (const { id } of decodeOnDemand(splitRequests(message)))
+          this.#responses.add(id, toSessionFailure(gate.refuseMessage()));
     } catch (error) {
       // No request of this message has started; earlier ones are still answered.
       this.#input = error as Error;
     }
     this.#processQueue();
-  }
-
-  #refusal(): SessionResult {
-    return toSessionFailure(this.context.gate.refuseMessage());
   }
 
   /** Starts queued requests, applies backpressure, and ends the stream after the last response. */

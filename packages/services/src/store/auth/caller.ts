@@ -111,7 +111,8 @@ export const noCredentials: Credentials = {
   allowsEtcdKeys: false,
 };
 
-const noUsers = new UserIndex();
+/** For the principals that are not looked up among the users. */
+export const noUsers: UserIndex = new UserIndex();
 
 /** The principal of calls that a node, or the program that embeds it, makes for itself. It has every permission. */
 export const system: Caller = new Caller(() => noUsers, noCredentials);

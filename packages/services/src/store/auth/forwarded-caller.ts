@@ -1,8 +1,5 @@
-import { Caller, noCredentials } from "./caller.ts";
+import { Caller, noCredentials, noUsers } from "./caller.ts";
 import { type Rights, allRights } from "./rights.ts";
-import { UserIndex } from "./user-index.ts";
-
-const noUsers = new UserIndex();
 
 /**
  * The principal of a request that another node has authorized and forwarded (R27). It has the user's id, which

@@ -7,10 +7,7 @@ export class UnitError extends Error {
     brandError(this, "@quorate/services.UnitError");
   }
 
-  constructor(message: string) {
-    super(message);
-    this.name = "UnitError";
-  }
+  override name = "UnitError";
 }
 
 const BYTES: Readonly<Record<string, number>> = { "": 1, B: 1, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 };

@@ -14,10 +14,7 @@ export class UrlError extends Error {
     brandError(this, "@quorate/services.UrlError");
   }
 
-  constructor(message: string) {
-    super(message);
-    this.name = "UrlError";
-  }
+  override name = "UrlError";
 }
 
 const urlPattern = /^http(s?):\/\/(\[[0-9a-f:.]{2,45}\]|[a-z0-9._-]{1,253}):(\d{1,5})\/?$/i;
