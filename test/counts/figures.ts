@@ -15,4 +15,5 @@ export const figures: Readonly<Record<WorkloadName, Counts>> = {
   "lone transaction of 40 puts": { bytes: 1277000, promises: 135.2, calls: 55780 },
   "leased put": { bytes: 53060, promises: 13.7, calls: 2085 },
   "lone leased put": { bytes: 302450, promises: 114.3, calls: 7012 },
+  "listed key": { bytes: 0, promises: 0, calls: 0 },
 };

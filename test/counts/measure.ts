@@ -14,19 +14,21 @@ interface Options {
 
 /** The runs of a workload per count. They spread the cost of tables that grow in steps. */
 const runs = 2;
+const byteCounts = 4;
 
 async function start(): Promise<{ clock: CountingClock; connection: Connection }> {
   const clock = new CountingClock();
   return { clock, connection: await clock.run(startCluster(clock)) };
 }
 
-// A cluster's counters grow with its work, and take more calls to encode. With two, neither changes the other's rows.
-const [ofKeys, ofTransactions] = [await start(), await start()];
-await ofTransactions.clock.run(grantLease(ofTransactions.connection));
+// A cluster's counters grow with its work, and take more calls to encode. A list also adds work to later writes.
+const clusters = { keys: await start(), transactions: await start(), lists: await start() };
+await clusters.transactions.clock.run(grantLease(clusters.transactions.connection));
+await clusters.lists.clock.run(workloads["batched put"].run(clusters.lists.connection));
 
 /** Runs the workload under a counter, and checks its responses afterwards. */
 async function runUnder<Result>(counter: (work: () => Promise<void>) => Promise<Result>, workload: Workload) {
-  const { clock, connection } = workload.isTransactional === true ? ofTransactions : ofKeys;
+  const { clock, connection } = clusters[workload.cluster ?? "keys"];
   const responses: Buffer[][] = [];
   const result = await counter(async () => {
     for (let run = 0; run < runs; run++) responses.push(await clock.run(workload.run(connection)));
@@ -52,9 +54,12 @@ function printSites(title: string, sites: Sites, operations: number, top: number
 export async function printCounts({ top, only, isJson }: Options): Promise<void> {
   // The first runs create the keys, and V8 allocates while it compiles their functions.
   await runAllUnder((work) => work());
-  // V8 now and then allocates about 150 kB for itself, so the lesser of two counts is taken.
-  const [first, second] = [await runAllUnder(countBytes), await runAllUnder(countBytes)];
-  const bytes = first.map((count, index) => Math.min(count, second.at(index)!));
+  // V8 now and then allocates up to 300 kB for itself, so the least of several counts is taken.
+  let bytes = await runAllUnder(countBytes);
+  for (let count = 1; count < byteCounts; count++) {
+    const next = await runAllUnder(countBytes);
+    bytes = bytes.map((least, index) => Math.min(least, next.at(index)!));
+  }
   const calls = await runAllUnder(countCalls);
   const samples = top > 0 ? await runAllUnder(sampleBytes) : [];
   const promises = await runAllUnder(countPromises);

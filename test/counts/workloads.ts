@@ -6,8 +6,8 @@ import type { Connection } from "./cluster.ts";
 export interface Workload {
   /** The number of operations in one run. */
   readonly operations: number;
-  /** Whether its operations are or become transactions. */
-  readonly isTransactional?: boolean;
+  /** The cluster on which it runs. Default: `keys`. */
+  readonly cluster?: "keys" | "transactions" | "lists";
   run(connection: Connection): Promise<Buffer[]>;
   /** Throws unless these responses show that every operation of a run succeeded. */
   check(responses: readonly Buffer[]): void;
@@ -34,6 +34,7 @@ export const workloads = {
   "lone transaction of 40 puts": transactions(40, 6),
   "leased put": unary("leased put", concurrency, leasedKeys),
   "lone leased put": unary("leased put", 1, leasedKeys.slice(0, 48)),
+  "listed key": lists(4),
 } as const;
 
 export type WorkloadName = keyof typeof workloads;
@@ -72,7 +73,7 @@ function unary(call: Kind | "leased put", callers: number, ownKeys: readonly str
   const requests = ownKeys.map((key) => method.requestSerialize({ key, value, lease }));
   return {
     operations: requests.length,
-    isTransactional: call === "leased put",
+    cluster: call === "leased put" ? "transactions" : "keys",
     run: (connection) => callAll(connection, method.path, callers, requests),
     check: (responses) =>
       expectResults(
@@ -98,13 +99,31 @@ function transactions(width: number, operations: number): Workload {
   );
   return {
     operations,
-    isTransactional: true,
+    cluster: "transactions",
     run: (connection) => callAll(connection, path, 1, requests),
     check: (responses) =>
       expectResults(
         "put",
         responses.flatMap((bytes) => responseDeserialize(bytes).results.map((result) => result.put)),
         operations * width,
+      ),
+  };
+}
+
+/** One caller's lists of all keys. */
+function lists(count: number): Workload {
+  const { path, requestSerialize, responseDeserialize } = services.KV.List;
+  const requests = Array.from({ length: count }, () => requestSerialize({ prefix: "counted/", limit: 1_000 }));
+  const operations = count * keys.length;
+  return {
+    operations,
+    cluster: "lists",
+    run: (connection) => callAll(connection, path, 1, requests),
+    check: (responses) =>
+      expectResults(
+        "get",
+        responses.flatMap((bytes) => responseDeserialize(bytes).entries),
+        operations,
       ),
   };
 }
