@@ -115,9 +115,6 @@ async function measure(setting: Setting, slowSyncMs?: number) {
       if (slowSyncMs !== undefined) for (const { disk } of cluster.nodes) disk.slowSyncMs = slowSyncMs;
       const [durations, counts]: [number[], number[]] = [[], []];
       for (const call of calls) {
-        // A transaction commits after its reply. With five voters, chance decides whether that delays the next one.
-        if (slowSyncMs !== undefined && setting.voters === 5 && prepare === operations["`txn` that puts two keys"])
-          await time.sleep(2 * slowSyncMs);
         const [beganAtMs, sent] = [time.nowMs, messages];
         await own.spawn(call);
         durations.push(time.nowMs - beganAtMs);
