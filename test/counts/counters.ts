@@ -1,6 +1,6 @@
 import type { HeapProfiler } from "node:inspector";
 import { Session } from "node:inspector/promises";
-import { getHeapStatistics, promiseHooks } from "node:v8";
+import { getHeapSpaceStatistics, promiseHooks } from "node:v8";
 
 type Work = () => Promise<void>;
 
@@ -17,15 +17,16 @@ function add(sites: Sites, site: string, amount: number): void {
 
 /** The bytes that are allocated on the heap. A promise hook makes V8 allocate more, so count promises later. */
 export async function countBytes(work: Work): Promise<number> {
-  const before = allocatedBytes();
+  gc!();
+  const before = youngBytes();
   await work();
-  return allocatedBytes() - before;
+  return youngBytes() - before;
 }
 
-function allocatedBytes(): number {
-  // V8 counts a block when it begins to fill it. A full collection returns the unused parts in every space.
-  gc!();
-  return getHeapStatistics().total_allocated_bytes;
+/** A workload fits into the young generation. V8's own total of allocated bytes can be wrong by a page of 256 KiB. */
+function youngBytes(): number {
+  const spaces = getHeapSpaceStatistics().filter(({ space_name }) => space_name.startsWith("new_"));
+  return spaces.reduce((sum, { space_used_size }) => sum + space_used_size, 0);
 }
 
 /** Estimates the same bytes by function, from samples. */

@@ -14,7 +14,6 @@ interface Options {
 
 /** The runs of a workload per count. They spread the cost of tables that grow in steps. */
 const runs = 2;
-const byteCounts = 4;
 
 async function start(): Promise<{ clock: CountingClock; connection: Connection }> {
   const clock = new CountingClock();
@@ -43,6 +42,19 @@ async function runAllUnder<Result>(counter: (work: () => Promise<void>) => Promi
   return results;
 }
 
+/** Takes the lesser of two counts of each workload, because the nodes' periodic work may fall into one. */
+async function countTwice<Count>(
+  counter: (work: () => Promise<void>) => Promise<Count>,
+  amountOf: (count: Count) => number,
+): Promise<Count[]> {
+  const [first, second] = [await runAllUnder(counter), await runAllUnder(counter)];
+  return first.map((count, index) => (amountOf(count) <= amountOf(second.at(index)!) ? count : second.at(index)!));
+}
+
+function totalOf(sites: Sites): number {
+  return sites.values().reduce((sum, amount) => sum + amount, 0);
+}
+
 function printSites(title: string, sites: Sites, operations: number, top: number): void {
   console.log(`\n${title}`);
   for (const [site, amount] of [...sites].toSorted((a, b) => b[1] - a[1]).slice(0, top)) {
@@ -54,15 +66,10 @@ function printSites(title: string, sites: Sites, operations: number, top: number
 export async function printCounts({ top, only, isJson }: Options): Promise<void> {
   // The first runs create the keys, and V8 allocates while it compiles their functions.
   await runAllUnder((work) => work());
-  // V8 now and then allocates up to 300 kB for itself, so the least of several counts is taken.
-  let bytes = await runAllUnder(countBytes);
-  for (let count = 1; count < byteCounts; count++) {
-    const next = await runAllUnder(countBytes);
-    bytes = bytes.map((least, index) => Math.min(least, next.at(index)!));
-  }
-  const calls = await runAllUnder(countCalls);
+  const bytes = await countTwice(countBytes, Number);
+  const calls = await countTwice(countCalls, totalOf);
   const samples = top > 0 ? await runAllUnder(sampleBytes) : [];
-  const promises = await runAllUnder(countPromises);
+  const promises = await countTwice(countPromises, Number);
   const rows = Object.entries(workloads).map(([name, workload], index): [string, Counts] => {
     const operations = runs * workload.operations;
     if (top > 0 && name.includes(only)) {
@@ -71,16 +78,12 @@ export async function printCounts({ top, only, isJson }: Options): Promise<void>
     }
     const perOperation = (total: number, step: number): number =>
       Number((Math.round(total / operations / step) * step).toFixed(1));
-    const callsTotal = calls
-      .at(index)!
-      .values()
-      .reduce((sum, count) => sum + count, 0);
     return [
       name,
       {
         bytes: perOperation(bytes.at(index)!, 10),
         promises: perOperation(promises.at(index)!, 0.1),
-        calls: perOperation(callsTotal, 1),
+        calls: perOperation(totalOf(calls.at(index)!), 1),
       },
     ];
   });
