@@ -104,11 +104,11 @@ export class WatchStream extends NodeStream {
     if (draining) this.end("draining");
   }
 
-  /** Counts timer ticks instead of elapsed time, so that a blocked event loop counts as only one missed heartbeat. */
   protected onEnded(): void {
     this.end("broken");
   }
 
+  /** Counts timer ticks instead of elapsed time, so that a blocked event loop counts as only one missed heartbeat. */
   private checkHeartbeat(): void {
     // Heartbeats wait behind a large event or response.
     if (this.connection?.isTransferring === true) this.missedHeartbeats = 0;
