@@ -62,14 +62,17 @@ export class MissedKeys {
     const candidates = scan.responsive().filter((store) => holders.includes(store) || !scan.stores.includes(store));
     const sources = holders.includes(self) ? [self] : holders.filter((store) => candidates.includes(store));
     const missing = { key, ballot, isAbsent: localBytes === undefined, valueBytes: localBytes };
-    if (!holders.includes(self) && (await this.#settler.copy(missing, sources, isNeeded))) {
+    const { quorum } = currentConfiguration.dataQuorumContext();
+    // A copy that completes no quorum would be followed by a round, outside the windows.
+    const isWorthCopying = !holders.includes(self) && isQuorum(quorum, [self, ...candidates]);
+    if (isWorthCopying && (await this.#settler.copy(missing, sources, isNeeded))) {
       // Copies bypass the cache, and a read of a value that is not cached has every store send its own.
       await host.loadRegister(key);
       return true;
     }
     const [source] = sources;
     // If no quorum can report the same ballot, a read would fail, so a round moves the value instead.
-    if (source === undefined || !isQuorum(currentConfiguration.dataQuorumContext().quorum, candidates)) {
+    if (source === undefined || !isQuorum(quorum, candidates)) {
       await this.#settler.rewrite(key, localBytes, async () => {
         if (!isNeeded()) return undefined;
         const { context, members } = currentConfiguration.dataQuorumContext();
