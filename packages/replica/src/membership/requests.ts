@@ -1,5 +1,5 @@
 import { type ConfigurationEntry, type Member, type ProbeResponse, membersOf } from "@quorate/membership";
-import { waitForCallback, withTimeout } from "@quorate/primitives";
+import { waitForCallback } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import type { ControlBody, FencedBody, ResponseBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
@@ -74,22 +74,16 @@ type Options = Pick<Dependencies, "self" | "clock" | "roundMs" | "exchange" | "p
  * proposer sends its accepts before its own sync, and would otherwise report that batch only with its next poll.
  */
 export async function exchangeBatchNumbers(options: Options, deadline: number): Promise<void> {
-  const { self, clock, roundMs, exchange, peers, currentConfiguration } = options;
+  const { self, clock, roundMs, peers, currentConfiguration } = options;
   const { configuration } = currentConfiguration;
   const others = (configuration === undefined ? [] : membersOf(configuration)).filter(
     ({ store }) => store !== self && peers.lastFrameAtMs(store) !== undefined,
   );
   if (others.length === 0 || clock.now() >= deadline) return;
   const pending = new Set(others.map(({ store }) => store));
-  const request = { kind: "read", key: configurationKey } as const;
-  let cancel = (): void => {};
-  const promise = new Promise<void>((resolve) => {
-    cancel = exchange.request(others, currentConfiguration.context(), request, (store) => {
-      pending.delete(store);
-      if (pending.size === 0) resolve();
-    });
-  });
   // A member that is down must not delay the stop for long.
-  await withTimeout(clock, Math.min(roundMs / 2, deadline - clock.now()), promise);
-  cancel();
+  const timeoutMs = Math.min(roundMs / 2, deadline - clock.now());
+  await sendToMembers(options, others, { kind: "read", key: configurationKey }, timeoutMs, (_, store) =>
+    pending.delete(store) && pending.size === 0 ? true : undefined,
+  );
 }

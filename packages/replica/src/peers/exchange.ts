@@ -73,6 +73,8 @@ export interface ExchangeOptions {
  * range of attempts. Attempt numbers are never reused, so a late reply cannot match a later attempt.
  */
 export class Exchange {
+  /** The waits for replies that must end when this node stops, because their timers would keep the process alive. */
+  readonly waits: Set<{ end(): void }> = new Set();
   readonly #options: ExchangeOptions;
   /** The connection on which each store's last frame arrived. */
   readonly #inboundConnections = new BoundedMap<StoreId, PeerConnection>(storesMax);

@@ -13,6 +13,7 @@ it("R54: a request is sent again only after its store has answered a later reque
     peers: { queueMovedAtMs: () => queueMovedAtMs },
     exchange: {
       lastAttempt: 0,
+      waits: new Set(),
       notify: (_, __, { kind }) => void sent.push(kind),
       request: (_, __, { kind }, onResponse) => {
         const listener: OnResponse = (store, body) => onResponse(store, body);
@@ -28,7 +29,12 @@ it("R54: a request is sent again only after its store has answered a later reque
   queueMovedAtMs = Number.NEGATIVE_INFINITY;
   await clock.advance(100);
   expect(sent).toEqual(["release", "probe", "probe", "release"]);
+  expect([...options.exchange.waits]).toEqual([fetch]);
   // The response to the first attempt still counts.
   [...listeners][0]?.(member.store, { kind: "released" });
-  expect([[...(await fetch.ended).keys()], listeners.size]).toEqual([[member.store], 0]);
+  expect([[...(await fetch.ended).keys()], listeners.size, options.exchange.waits.size]).toEqual([
+    [member.store],
+    0,
+    0,
+  ]);
 });

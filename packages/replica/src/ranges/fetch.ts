@@ -6,7 +6,7 @@ import { keyAfter } from "../encoding/keys.ts";
 import type { Context, OnResponse } from "../peers/exchange.ts";
 
 export interface FetchOptions extends Pick<Dependencies, "clock"> {
-  readonly exchange: Pick<Dependencies["exchange"], "request" | "notify" | "lastAttempt">;
+  readonly exchange: Pick<Dependencies["exchange"], "request" | "notify" | "lastAttempt" | "waits">;
   readonly peers: Pick<Dependencies["peers"], "queueMovedAtMs">;
 }
 
@@ -44,6 +44,7 @@ export class Fetch {
 
   constructor({ clock, exchange, peers }: FetchOptions, context: Context, patience: Patience, onResponse?: OnResponse) {
     this.#options = { clock, exchange, peers, context, ...patience, onResponse };
+    exchange.waits.add(this);
     this.waitFor(patience.waitMs);
   }
 
@@ -63,6 +64,7 @@ export class Fetch {
 
   end(): void {
     this.#isEnded = true;
+    this.#options.exchange.waits.delete(this);
     this.#cancelWait();
     for (const cancel of this.#cancels.splice(0)) cancel();
     this.#ended.resolve(this.#responses);

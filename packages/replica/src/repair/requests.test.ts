@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { FencedBody } from "../api/frame.ts";
 import type { Context } from "../peers/exchange.ts";
-import { RepairRequests } from "./requests.ts";
+import { type RepairRequestsOptions, compareWithMembers } from "./requests.ts";
 
 const member: Member = { node: "n2" as NodeId, store: "s2" as StoreId, address: "http://n2" };
 const range = {
@@ -20,7 +20,7 @@ function createFixture() {
   let timers: { readonly atMs: number; readonly task: () => void }[] = [];
   const asked: FencedBody["kind"][] = [];
   const member = { lastFrameAtMs: Number.POSITIVE_INFINITY };
-  const requests = new RepairRequests({
+  const requests: RepairRequestsOptions = {
     exchange: {
       request: (_members, _context, body) => {
         asked.push(body.kind as FencedBody["kind"]);
@@ -28,6 +28,7 @@ function createFixture() {
       },
       notify: () => undefined,
       lastAttempt: 0,
+      waits: new Set(),
     },
     peers: { queueMovedAtMs: () => Number.NEGATIVE_INFINITY },
     clock: {
@@ -44,7 +45,7 @@ function createFixture() {
     timeoutMs,
     hasReceivedSince: (_, sinceMs) => member.lastFrameAtMs > sinceMs,
     onRetry: () => undefined,
-  });
+  };
   const advancePastTimeout = (): void => {
     nowMs += 5 * timeoutMs;
     const due = timers.filter(({ atMs }) => atMs <= nowMs);
@@ -57,7 +58,7 @@ function createFixture() {
 describe("a repair request that times out", () => {
   it("is retried if the member is still sending other messages", () => {
     const { requests, asked, wait: advancePastTimeout } = createFixture();
-    void requests.compare([member], {} as Context, range);
+    void compareWithMembers(requests, [member], {} as Context, range);
     advancePastTimeout();
     expect(asked).toEqual(["compare", "compare"]);
   });
@@ -67,7 +68,7 @@ describe("a repair request that times out", () => {
     [2 * timeoutMs, ["compare", "compare"]],
   ])("is not retried because of a frame that was already in flight (last frame at %d ms)", (atMs, expected) => {
     const { requests, asked, member: state, wait: advancePastTimeout } = createFixture();
-    void requests.compare([member], {} as Context, range);
+    void compareWithMembers(requests, [member], {} as Context, range);
     state.lastFrameAtMs = atMs;
     advancePastTimeout();
     expect(asked).toEqual(expected);
