@@ -1,5 +1,5 @@
 import { type OperationError, notAppliedError } from "../api/error.ts";
-import type { KeyRange, ListedEntry, ListQuery } from "../api/listing.ts";
+import type { KeyRange, ListedEntry } from "../api/listing.ts";
 import type { Contents } from "../api/transaction.ts";
 import type { Deletions } from "../cache/ranges/deletions.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
@@ -58,9 +58,9 @@ export class SnapshotReads {
     const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
     for (let attempt = 1; ; attempt++) {
       const start = this.#recordStart();
-      // Individual reads would each wait for a turn (R39), so they are used only if there are no transactions.
+      // Individual reads would each wait for a turn (R39), so a key that needs one ends the attempt.
       let isComplete = true;
-      const shouldRead = attempt > unlockedAttempts ? undefined : () => (isComplete = false);
+      const shouldRead = () => (isComplete = false);
       const first = await this.#readEachKey(ranges, { bytesMax, keysOnly: false }, deadline, shouldRead);
       const second = isComplete
         ? await this.#readEachKey(ranges, { bytesMax, keysOnly: true }, deadline, shouldRead)
@@ -88,37 +88,21 @@ export class SnapshotReads {
     return deletions.count === since || !ranges.some((range) => deletions.mayHaveDeletedIn(range, since));
   }
 
-  async #listWithChecksum(
-    query: ListQuery,
-    deadline: number,
-    shouldRead?: () => boolean,
-  ): Promise<{ readonly entries: readonly ListedEntry[]; readonly sum: number }> {
-    let sum = 0;
-    const onKey = (listed: ListedKey): void => void (sum = addToChecksum(sum, this.#hashListedKey(listed)));
-    const { entries } = await this.#options.lister.list(query, deadline, onKey, shouldRead);
-    return { entries, sum };
-  }
-
   async #readEachKey(
     ranges: readonly KeyRange[],
     { bytesMax, keysOnly }: { readonly bytesMax: number; readonly keysOnly: boolean },
     deadline: number,
-    shouldRead: (() => boolean) | undefined,
+    shouldRead: () => boolean,
   ): Promise<{ readonly entries: readonly ListedEntry[]; readonly sum: number }> {
     const entries: ListedEntry[] = [];
-    let [sum, bytes] = [emptySum, 0];
+    const limits = { entriesMax: 1, bytesMax: Number.POSITIVE_INFINITY, keysOnly };
+    let sum = emptySum;
+    const onKey = (listed: ListedKey): void => void (sum = addToChecksum(sum, this.#hashListedKey(listed)));
+    const list = (range: KeyRange) => this.#options.lister.list({ ...range, ...limits }, deadline, onKey, shouldRead);
     for (let index = 0; index < ranges.length; index += concurrentKeysMax) {
-      const batch = ranges.slice(index, index + concurrentKeysMax);
-      const limits = { entriesMax: 1, bytesMax: Number.POSITIVE_INFINITY, keysOnly };
-      const parts = await Promise.all(
-        batch.map((range) => this.#listWithChecksum({ ...range, ...limits }, deadline, shouldRead)),
-      );
-      for (const page of parts) {
-        sum = addToChecksum(sum, page.sum);
-        entries.push(...page.entries);
-        bytes += page.entries.reduce((total, { current }) => total + current.payload.length, 0);
-      }
-      if (bytes > bytesMax && entries.length > 1) throw tooLargeError(bytesMax);
+      const pages = await Promise.all(ranges.slice(index, index + concurrentKeysMax).map(list));
+      entries.push(...pages.flatMap((page) => page.entries));
+      checkSizeLimit(entries, bytesMax);
     }
     return { entries, sum };
   }
@@ -140,15 +124,11 @@ function entriesOf(keys: readonly string[], contents: Contents): readonly Listed
 
 function checkSizeLimit(entries: readonly ListedEntry[], bytesMax: number): readonly ListedEntry[] {
   const bytes = entries.reduce((total, { current }) => total + current.payload.length, 0);
-  if (bytes > bytesMax && entries.length > 1) throw tooLargeError(bytesMax);
-  return entries;
+  if (bytes <= bytesMax || entries.length <= 1) return entries;
+  const detail = `the snapshot exceeds the response limit of ${bytesMax} bytes; request fewer keys`;
+  throw notAppliedError("VALUE_TOO_LARGE", detail, { limit: String(bytesMax) });
 }
 
 function keysChangedError(): OperationError {
   return notAppliedError("RANGE_CHANGED", "cannot read a consistent snapshot: its keys kept changing; try again");
-}
-
-function tooLargeError(bytesMax: number): OperationError {
-  const detail = `the snapshot exceeds the response limit of ${bytesMax} bytes; request fewer keys`;
-  return notAppliedError("VALUE_TOO_LARGE", detail, { limit: String(bytesMax) });
 }
