@@ -4,7 +4,9 @@ import { createLockedReader } from "./locked-reader.ts";
 it("a read of several keys can yield to the node that coordinates them", async () => {
   const given: unknown[] = [];
   const read = createLockedReader({
-    transactions: { run: (_keys, _transform, _deadline, options) => (given.push(options), Promise.resolve(new Map())) },
+    transactions: {
+      run: async (_keys, transform, _deadline, options) => (given.push(options), (await transform(new Map())).output),
+    },
     reader: { read: () => Promise.resolve(undefined) },
   });
   const shouldYield = (): boolean => true;

@@ -1,23 +1,14 @@
-import type { Current } from "../api/change.ts";
-import type { Contents, TransactOptions, Transform } from "../api/transaction.ts";
+import type { Reader } from "../proposer/reader.ts";
+import type { Transactions } from "../transactions/transactions.ts";
+import type { SnapshotReadsOptions } from "./snapshot-reads.ts";
 
 export interface LockedReaderOptions {
-  readonly transactions: {
-    run(
-      keys: readonly string[],
-      transform: Transform<Contents>,
-      deadline: number,
-      options: Pick<TransactOptions, "shouldYield">,
-    ): Promise<Contents>;
-  };
-  readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
+  readonly transactions: Pick<Transactions, "run">;
+  readonly reader: Pick<Reader, "read">;
 }
 
 /** Returns a function that reads sorted keys atomically in a read-only transaction (R23). */
-export function createLockedReader({
-  transactions,
-  reader,
-}: LockedReaderOptions): (keys: readonly string[], deadline: number, shouldYield?: () => boolean) => Promise<Contents> {
+export function createLockedReader({ transactions, reader }: LockedReaderOptions): SnapshotReadsOptions["readLocked"] {
   return async (keys, deadline, shouldYield) => {
     const [firstKey, ...others] = keys;
     if (firstKey !== undefined && others.length === 0)

@@ -16,21 +16,17 @@ const entryBytes = 64;
 
 const emptyPayload = new Uint8Array(0);
 
+type PageLimits = Pick<ListQuery, "entriesMax" | "bytesMax" | "keysOnly" | "selects">;
+
 /** Builds one page of a listing, in ascending or descending key order. */
 export class PageBuilder {
   readonly entries: ListedEntry[] = [];
-  readonly #entriesMax: number;
-  readonly #bytesMax: number;
-  readonly #keysOnly: boolean;
-  readonly #selects: ListQuery["selects"];
+  readonly #limits: PageLimits;
   #bytes = 0;
   #lastKey: string | undefined;
 
-  constructor(limits: Pick<ListQuery, "entriesMax" | "bytesMax" | "keysOnly" | "selects">) {
-    this.#entriesMax = limits.entriesMax;
-    this.#bytesMax = limits.bytesMax;
-    this.#keysOnly = limits.keysOnly ?? false;
-    this.#selects = limits.selects;
+  constructor(limits: PageLimits) {
+    this.#limits = limits;
   }
 
   /** The last key that was added, whether it exists or is deleted. */
@@ -40,17 +36,18 @@ export class PageBuilder {
 
   /** The number of entries that still fit. */
   get remaining(): number {
-    return this.#entriesMax - this.entries.length;
+    return this.#limits.entriesMax - this.entries.length;
   }
 
   /** Adds a key if it fits. */
   add({ key, current }: ListedKey): boolean {
-    if (current !== undefined && this.#selects?.(current) !== false) {
-      const bytes = entrySizeOf(key, this.#keysOnly ? undefined : current);
+    const { bytesMax, keysOnly = false, selects } = this.#limits;
+    if (current !== undefined && selects?.(current) !== false) {
+      const bytes = entrySizeOf(key, keysOnly ? undefined : current);
       // The first entry always fits, which guarantees progress.
-      if (this.entries.length > 0 && (this.remaining <= 0 || this.#bytes + bytes > this.#bytesMax)) return false;
+      if (this.entries.length > 0 && (this.remaining <= 0 || this.#bytes + bytes > bytesMax)) return false;
       this.#bytes += bytes;
-      this.entries.push({ key, current: this.#keysOnly ? withoutPayload(current) : current });
+      this.entries.push({ key, current: keysOnly ? withoutPayload(current) : current });
     }
     this.#lastKey = key;
     return true;
