@@ -61,7 +61,7 @@ export const lockFreeReads: readonly Mutant[] = [
     name: "own-write-read-twice",
     rule: "R39",
     breaks: "a failed comparison reads the keys twice after a single-key write of its node",
-    rewrites: [{ file, from: "storedContentOf(this.#options.chosenValueOf(key))?.revision ?? ", to: "" }],
+    rewrites: [{ file, from: "currentIgnoringLock(this.#options.chosenValueOf(key))?.revision ?? ", to: "" }],
     killer: byTest(tests, "reads keys only once if this node wrote them last"),
   },
 ];

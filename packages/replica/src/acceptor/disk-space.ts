@@ -1,6 +1,6 @@
 import { type Ballot, type Quorum, type StoreId, isQuorum, sameBallot } from "@quorate/synod";
 import { sameBytes } from "../encoding/bytes.ts";
-import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
+import { decodeContentIfValid, hasTransactionState } from "../encoding/envelope.ts";
 import { type ControlBody, type FencedBody, type Rejection, requestKinds } from "../api/frame.ts";
 import { isReserved } from "../encoding/keys.ts";
 import type { FreeSpace } from "../api/ports.ts";
@@ -45,12 +45,8 @@ function addsData(body: FencedBody | ControlBody, registers: Pick<PendingBatch, 
 
 /** A renewal rewrites its payload. If it were rejected, the lease of a live client would expire (R24). */
 function haveSamePayload(before: Uint8Array, after: Uint8Array): boolean {
-  try {
-    const [old, next] = [decodeContent(before).payload, decodeContent(after).payload];
-    return old !== undefined && next !== undefined && sameBytes(old, next);
-  } catch {
-    return false;
-  }
+  const [old, next] = [decodeContentIfValid(before)?.payload, decodeContentIfValid(after)?.payload];
+  return old !== undefined && next !== undefined && sameBytes(old, next);
 }
 
 /**
@@ -58,10 +54,7 @@ function haveSamePayload(before: Uint8Array, after: Uint8Array): boolean {
  * quorum may already hold.
  */
 function writesNewValue(value: Uint8Array, ballot: Ballot): boolean {
-  try {
-    const content = decodeContent(value);
-    return content.payload !== undefined && sameBallot(content.ballot, ballot);
-  } catch {
-    return true;
-  }
+  const content = decodeContentIfValid(value);
+  if (content === undefined) return true;
+  return content.payload !== undefined && sameBallot(content.ballot, ballot);
 }

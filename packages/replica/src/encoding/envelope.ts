@@ -178,8 +178,9 @@ export function currentOf(content: Content): Current | undefined {
 }
 
 /** Like {@link currentOf}, but only a hint: the transaction that holds a lock may have committed a newer value. */
-export function currentIgnoringLock(content: Content): Current | undefined {
-  return content.payload && new LazyCurrent(content, content.payload);
+export function currentIgnoringLock(value: Uint8Array | undefined): Current | undefined {
+  const content = value && decodeContentIfValid(value);
+  return content?.payload && new LazyCurrent(content, content.payload);
 }
 
 /** Returns a copy whose payload the caller may modify. A spread would lose the getters of a register's content. */
@@ -307,6 +308,15 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope {
 export function decodeContent(bytes: Uint8Array): Content {
   // The transaction state is at the end of the envelope.
   return hasTransactionState(bytes) ? decodeEnvelope(bytes) : readContent(new ByteReader(bytes));
+}
+
+/** Returns undefined for a malformed value. A read of its key reports the error. */
+export function decodeContentIfValid(bytes: Uint8Array): Content | undefined {
+  try {
+    return decodeContent(bytes);
+  } catch {
+    return undefined;
+  }
 }
 
 function readContent(reader: ByteReader): Content {

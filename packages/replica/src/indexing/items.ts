@@ -66,11 +66,7 @@ function isText(field: unknown): boolean {
 
 /** Returns the content by which a register is indexed. Undefined if it is absent, deleted or malformed. */
 export function indexedContentOf(register: Register | undefined): Current | undefined {
-  try {
-    return register?.value && currentIgnoringLock(decodeContent(register.value));
-  } catch {
-    return undefined;
-  }
+  return currentIgnoringLock(register?.value);
 }
 
 function encodeBallot({ epoch, counter, proposer }: Ballot): string {

@@ -3,7 +3,7 @@ import type { Register } from "@quorate/synod";
 import type { Current } from "../api/change.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Contents } from "../api/transaction.ts";
-import { decodeContent, revisionOf, copyCurrent } from "../encoding/envelope.ts";
+import { copyCurrent, currentIgnoringLock } from "../encoding/envelope.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import type { ReadShortcuts } from "../proposer/reader.ts";
 import type { Draft } from "./draft.ts";
@@ -78,10 +78,7 @@ export class LockFreeReader {
     const draft = uncommitted.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
     if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimateContents(keys)))
       return undefined;
-    const contents =
-      draft === undefined
-        ? await this.#readUnlessBusy(keys, deadline, isWanted === undefined)
-        : copyContents(draft, keys);
+    const contents = draft ? copyContents(draft, keys) : await this.#readTwice(keys, deadline, isWanted === undefined);
     return contents !== undefined && isWanted?.(contents) !== false ? contents : undefined;
   }
 
@@ -94,13 +91,15 @@ export class LockFreeReader {
    * A key on which the stores differ is being written. Its round would wait for a turn (R39), and the second read would
    * find a later write, so that the transaction of a caller that needs the contents would wait for another.
    */
-  async #readUnlessBusy(keys: readonly string[], deadline: number, isNeeded: boolean): Promise<Contents | undefined> {
+  async #readUnlessBusy(keys: readonly string[], deadline: number, maySkip: boolean): Promise<Contents | undefined> {
     let isBusy = false;
-    const skipRound = (): boolean => (isBusy = isNeeded && keys.length > 1);
-    return await this.#readTwice(keys, async (some) => {
-      const found = await this.#readEach(some, deadline, skipRound);
-      return isBusy ? undefined : found;
-    });
+    const read = (key: string) =>
+      this.#options.read(key, deadline, {
+        readBehindLock: (lock) => this.#readBehindLock(key, lock, deadline),
+        skipRound: () => (isBusy = maySkip),
+      });
+    const found = await Promise.all(keys.map(read));
+    return isBusy ? undefined : new Map(keys.map((key, index) => [key, found[index]]));
   }
 
   /**
@@ -109,10 +108,8 @@ export class LockFreeReader {
    * checked, by reading it between two reads of the others. Reads of busy keys would each wait for a turn (R39),
    * whereas a transaction needs only one.
    */
-  async #readTwice(
-    keys: readonly string[],
-    readEach: (keys: readonly string[]) => Promise<Contents | undefined>,
-  ): Promise<Contents | undefined> {
+  async #readTwice(keys: readonly string[], deadline: number, isNeeded: boolean): Promise<Contents | undefined> {
+    const readEach = (some: readonly string[]) => this.#readUnlessBusy(some, deadline, isNeeded && keys.length > 1);
     if (keys.length > 1 && this.#options.isContended(keys)) return undefined;
     const cachedRevisions = keys.map((key) => this.#committedRevisionOf(key));
     const before = await readEach(keys);
@@ -128,16 +125,6 @@ export class LockFreeReader {
     if (between === undefined || again === undefined) return undefined;
     const after = new Map([...again, ...between]);
     return keys.every((key) => before.get(key)?.revision === after.get(key)?.revision) ? before : undefined;
-  }
-
-  async #readEach(keys: readonly string[], deadline: number, skipRound: () => boolean): Promise<Contents> {
-    const read = (key: string) =>
-      this.#options.read(key, deadline, {
-        readBehindLock: (lock) => this.#readBehindLock(key, lock, deadline),
-        skipRound,
-      });
-    const found = await Promise.all(keys.map(read));
-    return new Map(keys.map((key, index) => [key, found[index]]));
   }
 
   /**
@@ -164,14 +151,15 @@ export class LockFreeReader {
     const { groupOf, registerOf } = this.#options;
     const estimateContents = async (key: string): Promise<readonly [string, Current | undefined]> => {
       const draft = groupOf(key)?.committed;
-      return [key, draft?.has(key) === true ? draft.currentOf(key) : storedContentOf((await registerOf(key))?.value)];
+      if (draft?.has(key) === true) return [key, draft.currentOf(key)];
+      return [key, currentIgnoringLock((await registerOf(key))?.value)];
     };
     return new Map(await Promise.all(keys.map(estimateContents)));
   }
 
   /** Single-key writes count too: a retry that needs two reads to learn of one is likely to lose to the next. */
   #committedRevisionOf(key: string): string | undefined {
-    return storedContentOf(this.#options.chosenValueOf(key))?.revision ?? this.#revisions.get(key);
+    return currentIgnoringLock(this.#options.chosenValueOf(key))?.revision ?? this.#revisions.get(key);
   }
 
   #cacheRevision(key: string, current: Current | undefined): void {
@@ -182,16 +170,4 @@ export class LockFreeReader {
 
 function copyContents(draft: Draft, keys: readonly string[]): Contents {
   return new Map([...draft.contentsOf(keys)].map(([key, current]) => [key, current && copyCurrent(current)]));
-}
-
-/** Returns a register's content regardless of its lock. An undecodable value has none; a read reports the error. */
-function storedContentOf(value: Uint8Array | undefined): Current | undefined {
-  if (value === undefined) return undefined;
-  try {
-    const content = decodeContent(value);
-    const { payload, version, tag } = content;
-    return payload && { payload, version, tag, revision: revisionOf(content) };
-  } catch {
-    return undefined;
-  }
 }

@@ -1,11 +1,11 @@
-import { BoundedMap, MultiMap, backoffMs, withDeadline, withTimeout } from "@quorate/primitives";
+import { BoundedMap, MultiMap, backoffMs, waitForCallback, withDeadline, withTimeout } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Applied } from "../api/change.ts";
 import { notAppliedError } from "../api/error.ts";
 import type { ReplicaLimits } from "../api/replica.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
-import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
+import { decodeContentIfValid, hasTransactionState } from "../encoding/envelope.ts";
 import type { CommitRecord, Lock, TransactionState } from "../encoding/transaction-state.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { abortUnlessCommitted, removeCommitRecord, unlockStep } from "./steps.ts";
@@ -190,39 +190,30 @@ export class LockResolver {
   }
 
   /** Resolves with whether the local store shows the key as unlocked before `untilMs`. */
-  #waitForLocalUnlock(key: string, isFree: Waiter["isFree"], sinceMs: number, untilMs: number): Promise<boolean> {
-    if (this.#isStopped) return Promise.resolve(true);
+  async #waitForLocalUnlock(key: string, isFree: Waiter["isFree"], sinceMs: number, untilMs: number): Promise<boolean> {
+    if (this.#isStopped) return true;
     const { clock, cachedRegisterOf } = this.#options;
     const nowMs = clock.now();
-    if (untilMs <= nowMs) return Promise.resolve(false);
+    if (untilMs <= nowMs) return false;
     const seen = cachedRegisterOf(key);
     // Either the lock has been released, or the local store lags and has not seen it yet. In the second case every
     // retry ends up here, so each waits longer than the last.
     const isFreeLocally = seen !== undefined && isFree(storedTransactionState(seen));
     const checkAtMs = isFreeLocally ? nowMs + (nowMs - sinceMs) / lagShare : untilMs;
-    if (checkAtMs <= nowMs) return Promise.resolve(true);
-    return new Promise((resolve) => {
-      const end = (isUnlocked: boolean): void => {
-        cancel();
-        this.#waiting.delete(key, waiter);
-        resolve(isUnlocked);
-      };
+    if (checkAtMs <= nowMs) return true;
+    const isWoken = await waitForCallback<true>(clock, Math.min(checkAtMs, untilMs) - nowMs, (end) => {
       const waiter: Waiter = { isFree, wake: () => end(true) };
-      const cancel = clock.after(Math.min(checkAtMs, untilMs) - nowMs, () => end(checkAtMs < untilMs));
       this.#waiting.add(key, waiter);
+      return () => void this.#waiting.delete(key, waiter);
     });
+    return isWoken ?? checkAtMs < untilMs;
   }
 }
 
 /** Returns a register's lock and commit record. An undecodable value has none; a read of the key reports the error. */
 export function storedTransactionState(register: Pick<Register, "value"> | undefined): TransactionState | undefined {
   const value = register?.value;
-  if (value === undefined || !hasTransactionState(value)) return undefined;
-  try {
-    return decodeContent(value).transactionState;
-  } catch {
-    return undefined;
-  }
+  return value && hasTransactionState(value) ? decodeContentIfValid(value)?.transactionState : undefined;
 }
 
 /** Whether a transaction has locked a register's value. */

@@ -1,6 +1,6 @@
 import { type Ballot, compareBallots, isZeroBallot, maxBallot, sameBallot } from "@quorate/synod";
 import type { WatchEvent, WatchFilter } from "../api/watching.ts";
-import { type Content, decodeContent, emptyEnvelope } from "../encoding/envelope.ts";
+import { type Content, decodeContentIfValid, emptyEnvelope } from "../encoding/envelope.ts";
 import { findFirstIndex } from "../encoding/search.ts";
 
 /**
@@ -8,11 +8,8 @@ import { findFirstIndex } from "../encoding/search.ts";
  * or garbage collection. Also returns undefined for undecodable bytes; a read of the key reports that error.
  */
 export function tryDecodeContent(value: Uint8Array): Content | undefined {
-  try {
-    return undefinedIfBlank(decodeContent(value));
-  } catch {
-    return undefined;
-  }
+  const content = decodeContentIfValid(value);
+  return content && undefinedIfBlank(content);
 }
 
 /** Returns undefined for a content that has neither a revision nor a lock. */
