@@ -43,7 +43,6 @@ export class StalledKeys {
   readonly #timer: Timer;
   /** The keys that are being settled, and since when each waits for its stores. Infinity while it waits for anything else. */
   readonly #running = new Map<string, number>();
-  #isWatching = false;
   #isStopped = false;
 
   constructor(options: StalledKeysOptions, owner: StalledKeysOwner) {
@@ -54,8 +53,7 @@ export class StalledKeys {
 
   /** Called when a key has become unsettled. */
   watch(): void {
-    if (!this.#isWatching) this.#timer.start(this.#owner.quorum.tripMs);
-    this.#isWatching = true;
+    this.#timer.start(this.#owner.quorum.tripMs);
   }
 
   /** Whether a key has waited this long for its stores, usually because one is down or a message was lost. */
@@ -91,7 +89,6 @@ export class StalledKeys {
           if (!this.#isStopped && unsettled.get(entry.key) === undefined) this.#timer.fireBy(clock.now());
         });
     }
-    this.#isWatching = false;
     if (unsettled.size > 0) this.watch();
   }
 

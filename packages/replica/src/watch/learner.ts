@@ -38,7 +38,6 @@ interface WatchedRange {
   readonly name: string;
   readonly rangeLearner: RangeLearner;
   readonly watchers: Set<Watcher>;
-  cancelEnd: (() => void) | undefined;
 }
 
 /** How long a range stays subscribed after its last watcher leaves, in case the watcher reconnects. */
@@ -87,8 +86,8 @@ export class Learner {
   readonly #watched = new Map<string, WatchedRange>();
   readonly #index = new RangeIndex<RangeLearner>();
   readonly #changed = new Set<WatchedRange>();
-  /** The ranges without watchers, oldest first. */
-  readonly #lingering = new Set<WatchedRange>();
+  /** The ranges without watchers, oldest first, each with the function that cancels its end. */
+  readonly #lingering = new Map<WatchedRange, () => void>();
   /** Every new watch causes responses, which must not wake the thousands of ranges that may be idle. */
   readonly #awaitingResponse = new Set<RangeLearner>();
   /** The watchers that get periodic progress events. */
@@ -148,8 +147,7 @@ export class Learner {
     if (existing !== undefined) this.#updateUsage(existing);
     this.#budget.admit(name, watcherBytes + (this.#watched.has(name) ? 0 : emptyRangeBytesOf(name)));
     const watched = this.#watched.get(name) ?? this.#startRange(name, { from, end }, filter);
-    watched.cancelEnd?.();
-    watched.cancelEnd = undefined;
+    this.#lingering.get(watched)?.();
     this.#lingering.delete(watched);
     const { process } = this.#options;
     const formatPosition = (position: number) => `${process}.${watched.id}.${position}`;
@@ -241,7 +239,7 @@ export class Learner {
         this.#scheduleWakeup("events");
       },
     });
-    const watched: WatchedRange = { id: ++this.#lastId, name, rangeLearner, watchers: new Set(), cancelEnd: undefined };
+    const watched: WatchedRange = { id: ++this.#lastId, name, rangeLearner, watchers: new Set() };
     this.#watched.set(name, watched);
     this.#index.add(range, rangeLearner);
     rangeLearner.start();
@@ -253,15 +251,15 @@ export class Learner {
     this.#periodic.delete(watcher);
     this.#updateUsage(watched);
     if (watched.watchers.size > 0 || watched.rangeLearner.isStopped) return;
-    watched.cancelEnd?.();
-    watched.cancelEnd = this.#options.clock.after(lingerMs, () => this.#dropRange(watched));
-    const [oldest] = this.#lingering.add(watched);
+    this.#lingering.get(watched)?.();
+    const cancelEnd = this.#options.clock.after(lingerMs, () => this.#dropRange(watched));
+    const [oldest] = this.#lingering.set(watched, cancelEnd).keys();
     if (oldest !== undefined && this.#lingering.size > lingeringMax) this.#dropRange(oldest);
   }
 
   #dropRange(watched: WatchedRange): void {
-    const { rangeLearner, cancelEnd } = watched;
-    cancelEnd?.();
+    const { rangeLearner } = watched;
+    this.#lingering.get(watched)?.();
     rangeLearner.stop();
     this.#changed.delete(watched);
     this.#lingering.delete(watched);
