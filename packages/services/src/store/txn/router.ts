@@ -84,7 +84,7 @@ export class Router {
     let coordinator = this.coordinatorFor(node, registers, followsOwner, deadline);
     if (coordinator === undefined) {
       // Yield to the coordinator on contention: it commits in groups, whereas competing nodes take turns.
-      const shouldYield = () => (coordinator = this.coordinatorIfContended(node, registers)) !== undefined;
+      const shouldYield = () => (coordinator = this.coordinatorFor(node, registers, false, deadline)) !== undefined;
       try {
         // The registers may become contended while the operation waits for its predecessors.
         const result = await runAt<Result | undefined>(undefined, (hasWaited) =>
@@ -121,11 +121,6 @@ export class Router {
     // The first forwarded transaction must create a result register. With a distant owner, running it here is faster.
     const isForwarding = nowMs - this.#forwardedAtMs < placement.windowMs;
     return owner !== undefined && (isForwarding || relay.isNear(owner)) ? owner : undefined;
-  }
-
-  /** The member that should take over a local transaction because its registers have become contended. */
-  coordinatorIfContended(node: BaseContext, registers: readonly string[]): StoreId | undefined {
-    return this.coordinatorFor(node, registers, false, Number.POSITIVE_INFINITY);
   }
 
   /** Runs a transaction that may write, after this node's transactions on its registers at other members have ended. */
