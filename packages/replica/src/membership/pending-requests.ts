@@ -36,9 +36,8 @@ export class PendingRequests {
   send(id: RequestId, send: (onResponse: () => void) => () => void): void {
     const { to, batch, subject } = id;
     const attempt = ++this.#attempts;
-    const request = this.#requests.get(nameOf(id)) ?? { batch, cancels: [], last: attempt, subject };
+    const request = this.#requests.getOrInsert(nameOf(id), { batch, cancels: [], last: attempt, subject });
     Object.assign(request, { last: attempt, subject });
-    this.#requests.set(nameOf(id), request);
     request.cancels.push(send(() => this.#answered.set(to, Math.max(attempt, this.#answered.get(to) ?? 0))));
     if (request.cancels.length > attemptsKept) request.cancels.shift()?.();
   }

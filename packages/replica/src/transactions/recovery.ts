@@ -93,12 +93,9 @@ export class TransactionRecovery {
   async #resolveDue(): Promise<void> {
     if (!this.#options.isMember()) return;
     const nowMs = this.#options.clock.now();
-    const due: string[] = [];
     const dueMax = unsizedReadsMax(this.#options.limits, concurrencyMax);
-    for (const [key, { dueAtMs }] of this.#tracked) {
-      if (dueAtMs <= nowMs && due.length < dueMax) due.push(key);
-    }
-    await Promise.all(due.map((key) => this.#resolveRegister(key).catch(this.#options.ignoreOperationError)));
+    const due = [...this.#tracked].filter(([, { dueAtMs }]) => dueAtMs <= nowMs).slice(0, dueMax);
+    await Promise.all(due.map(([key]) => this.#resolveRegister(key).catch(this.#options.ignoreOperationError)));
   }
 
   async #resolveRegister(key: string): Promise<void> {
