@@ -138,7 +138,7 @@ export const ballots: readonly Mutant[] = [
         to: "const nextPromised = next !== undefined && (repetition || compareBallots(next, promised) >= 0);",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "never lowers a promise or an accepted ballot"),
   },
   {
     name: "accepted-taken-for-promised",

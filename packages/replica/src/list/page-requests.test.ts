@@ -32,6 +32,7 @@ function requestPages(responseOf: (store: StoreId, request: ScanRequest) => Resp
     },
     notify: () => undefined,
     lastAttempt: 0,
+    waits: new Set(),
   };
   const peers = { queueMovedAtMs: () => Number.NEGATIVE_INFINITY };
   const part = { after: "k0", end: "l", entriesMax: 2 };
