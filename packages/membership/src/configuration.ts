@@ -20,7 +20,18 @@ import {
   votersIn,
 } from "./roles.ts";
 
-export type * from "./configuration-types.ts";
+export type {
+  AbortReason,
+  ChangeRecord,
+  Configuration,
+  ConfigurationId,
+  Joint,
+  Lineage,
+  ConfigurationEntry,
+  Member,
+  NodeId,
+  Stable,
+} from "./configuration-types.ts";
 
 /**
  * Returns the first configuration of a new cluster, with `self` as its only member. `level` defaults to the newest

@@ -6,7 +6,16 @@ import { type Frame, type Message, type RequestBody, requestKinds } from "./fram
  * that the same code runs on a real disk and network, in a browser and in virtual time.
  */
 
-export type * from "@quorate/synod/store";
+export type {
+  AcceptorStore,
+  FreeSpace,
+  IndexRecord,
+  MetaName,
+  StoreBatch,
+  StoreHead,
+  StorePage,
+  StoreSnapshot,
+} from "@quorate/synod/store";
 
 /** A connection to a peer. Frames may be silently lost, delayed, duplicated or reordered. */
 export interface PeerConnection {
