@@ -184,7 +184,10 @@ export const collection: readonly Mutant[] = [
         to: '  if (adopted.kind === "joint" && key === "") {',
       },
     ],
-    killer: bySimulator(),
+    killer: byTest(
+      "packages/replica/src/acceptor/acceptor-collection.test.ts",
+      "rejects the request in a joint configuration",
+    ),
   },
   {
     name: "collection-with-a-promise",

@@ -65,7 +65,7 @@ export const durability: readonly Mutant[] = [
         to: "durable > startHistory.batchLimitOf(process) + 1e9",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/replica/src/lost-tail.test.ts", "stops its node when that member returns"),
   },
   {
     name: "lost-tail-written-over",
