@@ -198,7 +198,7 @@ export const listSnapshots: readonly Mutant[] = [
   {
     name: "pause-waits-for-lost-message",
     rule: "L7",
-    breaks: "writes stay paused while a rewrite waits for its round timeout",
+    breaks: "writes stay paused while a copy or a rewrite waits for its timeout",
     rewrites: [inFile("pause-request", " || this.#comparison.isStuckFor(ttlMs)", "")],
     killer: byPause("waits for a lost message"),
   },

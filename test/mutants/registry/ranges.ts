@@ -89,7 +89,7 @@ export const ranges: readonly Mutant[] = [
     rule: "R54",
     breaks: "repair fetches the values that a list on another node is sending",
     rewrites: [{ file: `${replica}/repair/jobs.ts`, from: "missing.toReversed()", to: "missing" }],
-    killer: byTest(linkTests, "R54: list at a, .* large overwrites"),
+    killer: byTest(`${replica}/ranges/copier.test.ts`, "begins with the last key"),
   },
   {
     name: "dead-store-holds-window",

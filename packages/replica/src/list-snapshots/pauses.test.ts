@@ -114,11 +114,11 @@ describe("a pause", () => {
     });
   });
 
-  it("does not last while a rewrite waits for a lost message (L7)", async () => {
+  it("does not last while a copy waits for a lost message (L7)", async () => {
     const lists = await startLists("abc", { limits: { roundMs: 1_000 } });
     const { script, a, b, c, list, fill, put, pause } = lists;
     await fill(2, "old");
-    script.drops = (sent) => isAcceptOf(sent, "k/0000") && sent.way !== "cb";
+    script.drops = (sent) => (isAcceptOf(sent, "k/0000") && sent.way !== "cb") || sent.body.kind === "fetched";
     await put(c, "k/0000", "new");
     const listing = list(a);
     let slowestMs = 0;

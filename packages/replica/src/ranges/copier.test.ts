@@ -40,3 +40,9 @@ it("R54: repair runs no rounds while a response may be holding up the link", asy
   );
   expect(script.sent.filter(({ body }) => body.kind === "prepare" && body.key.startsWith("k"))).toEqual([]);
 });
+
+it("R54: repair begins with the last key of a range, where a list on another node arrives last", async () => {
+  const { script } = await startFetching();
+  const [first] = script.sent.flatMap(({ body }) => (body.kind === "fetch" ? body.keys : []));
+  expect(first).toBe("k/0009");
+});
