@@ -10,7 +10,7 @@ import { type VirtualCluster, startVirtualCluster } from "../test-support/virtua
 import { recordWatch } from "../watch/watching.test-support.ts";
 
 /**
- * The voter c misses some keys, and then b dies, so that every vote needs the link between a and c. With b down, c can
+ * The voter c misses some keys, and then b usually dies, so that every vote needs the link between a and c. With b down, c can
  * take a new key from a burst only in a round (M13). It can copy the new value of a key that it has.
  */
 const scattered = { count: 500, valueBytes: 2_000, isMissed: (index: number) => index % 50 === 25 };
@@ -70,8 +70,7 @@ const jobs = {
 const together = ["backup", "list", "watch", "repair", "replacement"] as const;
 const rows = [
   { names: ["repair"], at: "c" },
-  { names: ["replacement"], at: "a" },
-  ...[["backup"] as const, ["list"] as const, ["watch"] as const, together].flatMap((names) =>
+  ...[["backup"] as const, ["list"] as const, ["watch"] as const, ["replacement"] as const, together].flatMap((names) =>
     ["a", "c"].map((at) => ({ names, at })),
   ),
 ] as readonly { readonly names: readonly (keyof typeof jobs)[]; readonly at: string }[];
@@ -82,7 +81,8 @@ const abandonedBytes = 3 * 32 * 1024;
 const cases = Object.entries(shapes).flatMap(([shape, data]) => rows.map((row) => ({ shape, ...data, ...row })));
 const titled = cases.map((row) => [row.names.join(" and "), row.at, row.shape, row] as const);
 
-it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", async (_, __, ___, row) => {
+/** Runs the jobs beside small puts, and returns the bytes of values that each direction of each link has carried. */
+async function runJobs(row: (typeof cases)[number], down: "b" | undefined): Promise<ReadonlyMap<string, number>> {
   const { count, valueBytes, isMissed, isNew, names, at } = row;
   const links = new Links();
   const options = { limits: defaultReplicaLimits, transport: links.transport };
@@ -100,8 +100,8 @@ it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", asy
   await c.restart();
   // A restarted voter does not vote until the others have confirmed that its disk is current (R19).
   await cluster.pause(100);
-  cluster.node("b").crash();
-  Object.assign(links, { bytesPerMs: 125, roundTripMs: 20, down: "b" });
+  if (down !== undefined) cluster.node(down).crash();
+  Object.assign(links, { bytesPerMs: 125, roundTripMs: 20, down });
   links.largeBytesByLink.clear();
 
   const work = Promise.all(names.map((name) => jobs[name]({ cluster, keys, missed }, cluster.node(at))));
@@ -112,9 +112,25 @@ it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", asy
     await cluster.pause(100);
   }
   await work;
+  return links.largeBytesByLink;
+}
 
+function differingBytesOf({ count, valueBytes, isMissed }: (typeof cases)[number]): number {
+  return Array.from({ length: count }).filter((_, index) => isMissed(index)).length * valueBytes;
+}
+
+const catchingUp = titled.filter(([job, at]) => at === "c" && ["repair", "list", "watch"].includes(job));
+
+it.each(catchingUp)("R54: with all voters up, %s at %s moves %s only once", async (_, __, ___, row) => {
+  const bytes = (await runJobs(row, undefined)).values().reduce((sum, each) => sum + each, 0);
+  expect(bytes / differingBytesOf(row)).toSatisfy((ratio) => ratio >= 1 && ratio < 1.1);
+});
+
+it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", async (_, __, ___, row) => {
+  const { count, valueBytes, isNew, names, at } = row;
+  const bytesByLink = await runJobs(row, "b");
   // Each differing value may cross a link once in each direction, and "little more" is a tenth.
-  const [storedBytes, differingBytes] = [count * valueBytes, missed.length * valueBytes];
+  const [storedBytes, differingBytes] = [count * valueBytes, differingBytesOf(row)];
   const onceBytes = 1.1 * differingBytes + (names.length > 1 ? abandonedBytes : 0);
   // Only a round sends anything back: the new value if c runs it, or else the old one in c's promise.
   const hasRoundTrip = isNew ? at === "c" : names.includes("replacement");
@@ -126,5 +142,5 @@ it.each(titled)("R54: %s at %s, at 1 Mbit/s and with a voter that lacks %s", asy
   const inbound = at === "a" ? "c a" : "a c";
   if (names.includes("backup")) allowed[inbound] += differingBytes + storedBytes / 16;
   if (names.includes("replacement")) allowed[`${at} d`] = 1.1 * storedBytes;
-  for (const [link, bytes] of links.largeBytesByLink) expect(bytes, link).toBeLessThan(allowed[link] ?? 0);
+  for (const [link, bytes] of bytesByLink) expect(bytes, link).toBeLessThan(allowed[link] ?? 0);
 });
