@@ -82,11 +82,11 @@ export const slowLinks: readonly Mutant[] = [
   {
     name: "arrived-value-is-repaired",
     rule: "R54",
-    breaks: "repair fetches a large value that has arrived since the comparison, and has left the cache",
+    breaks: "repair fetches a value that has arrived since the comparison",
     rewrites: [
       { file: "packages/replica/src/ranges/copier.ts", from: "await host.selectLacking(missing)", to: "missing" },
     ],
-    killer: byTest("packages/replica/src/ranges/narrow-link.test.ts", "list at c, .* large overwrites"),
+    killer: byTest("packages/replica/src/ranges/copier.test.ts", "has arrived since the comparison"),
   },
   {
     name: "transferring-peer-stream-is-replaced",

@@ -46,3 +46,15 @@ it("R54: repair begins with the last key of a range, where a list on another nod
   const [first] = script.sent.flatMap(({ body }) => (body.kind === "fetch" ? body.keys : []));
   expect(first).toBe("k/0009");
 });
+
+it("R54: repair does not fetch a key whose value has arrived since the comparison", async () => {
+  const { script, a, c, put, until } = await startFetching();
+  await put(a, "k/0000", "newer");
+  script.holds = () => false;
+  script.release();
+  await until("c has caught up", () =>
+    c.replica.status().standings.some((each) => each.node === "c" && !each.isBehind),
+  );
+  const fetched = new Set(script.sent.flatMap(({ body }) => (body.kind === "fetch" ? body.keys : [])));
+  expect([fetched.size, fetched.has("k/0000")]).toEqual([9, false]);
+});
