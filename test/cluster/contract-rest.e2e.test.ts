@@ -124,11 +124,11 @@ describe("operational endpoints", () => {
     expect((await sendRequest("GET", "/readyz")).status).toBe(200);
     for (const name of ["n2", "n3"]) cluster.node(name).pause();
     try {
-      const unready = await sendRequest("GET", "/readyz");
+      const readiness = await sendRequest("GET", "/readyz");
       expect((await sendRequest("GET", "/livez")).status).toBe(200);
-      expect(unready.status).toBe(503);
-      expect(unready.headers.get("content-type")).toBe("application/problem+json");
-      expect(unready.headers.get("retry-after")).toMatch(/^\d+$/);
+      expect(readiness.status).toBe(503);
+      expect(readiness.headers.get("content-type")).toBe("application/problem+json");
+      expect(readiness.headers.get("retry-after")).toMatch(/^\d+$/);
     } finally {
       for (const name of ["n2", "n3"]) cluster.node(name).resume();
     }
